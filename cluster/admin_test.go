@@ -60,7 +60,7 @@ func TestMemberListAppliesOnlyAdminSignedRemovals(t *testing.T) {
 		eve.ListAsRemoved(di.Self().ID)
 		bo = start(t, root, "bo")
 		bo.join(eve)
-		if knowsCy, knowsDi := bo.Knows(cy.Self().ID), bo.Knows(di.Self().ID); knowsCy || !knowsDi {
+		if knowsCy, knowsDi := bo.IsKnownMember(cy.Self().ID), bo.IsKnownMember(di.Self().ID); knowsCy || !knowsDi {
 			t.Errorf("bo knows cy: %v, and di: %v", knowsCy, knowsDi)
 		}
 	})

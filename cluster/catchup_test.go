@@ -146,7 +146,7 @@ func TestOfflineMemberCatchesUpOnMembershipChanges(t *testing.T) {
 			time.Sleep(time.Second)
 			r.sleep("di")
 			r.wake("bo")
-			if !r.nodes["bo"].Knows(r.nodes["di"].Self().ID) {
+			if !r.nodes["bo"].IsKnownMember(r.nodes["di"].Self().ID) {
 				r.t.Error("bo has forgotten di")
 			}
 		},

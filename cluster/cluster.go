@@ -244,7 +244,7 @@ func (c *Cluster) Handle(topic Topic, h session.Handler) {
 		if err != nil {
 			return nil, err
 		}
-		return c.applyGate(ctx, topic, Message{To: from, Answer: true, Body: body})
+		return c.applyGate(ctx, topic, Message{To: from, IsReply: true, Body: body})
 	})
 }
 
@@ -263,7 +263,7 @@ func noAnswer(take func(from identity.ID, body []byte)) session.Handler {
 	}
 }
 
-// OnChange registers f to be called whenever the result of Self, Members, Away or Knows may have changed. f is not called
+// OnChange registers f to be called whenever the result of Self, Members, Away or IsKnownMember may have changed. f is not called
 // while the cluster is idle, and must not block.
 func (c *Cluster) OnChange(f func()) {
 	c.mu.Lock()

@@ -114,7 +114,7 @@ func (c *Cluster) persistContacts() time.Duration {
 }
 
 // unlockAndSave is like unlockAndNotify, but saves the contacts before it notifies. Use it after forgetting a member,
-// because Cluster.Knows stays true until the change is saved.
+// because Cluster.IsKnownMember stays true until the change is saved.
 func (c *Cluster) unlockAndSave() {
 	c.mu.Unlock()
 	c.saveOrWarn()

@@ -11,7 +11,7 @@ import (
 
 // These are the ways to contact a known member. Cluster.reconcile chooses among them.
 
-func (c *Cluster) dialDirectly(id identity.ID) { c.sessions.Call(c.ctx, id) }
+func (c *Cluster) dialDirectly(id identity.ID) { c.sessions.DialDirect(c.ctx, id) }
 
 // exchange swaps member lists with a member (memberlist's push/pull), then schedules dialling the newly learnt nodes.
 func (c *Cluster) exchange(id identity.ID) {
@@ -43,7 +43,7 @@ func (c *Cluster) connect(id identity.ID) {
 	}
 	isApart := c.isApart(k) && (errors.Is(err, session.ErrToken) || errors.Is(err, session.ErrOlder))
 	if isApart {
-		err = ErrApart
+		err = ErrDiverged
 	}
 	// Don't record the same error again. Never overwrite ErrNewer: the member still has a newer token when a later dial
 	// fails for another reason, for instance because the member is offline.

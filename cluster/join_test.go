@@ -38,7 +38,7 @@ func testRejoinWithNewLinkForgetsRemovedMember(t *simulation.T) {
 		time.Sleep(10 * time.Second)
 		cy.sees("") // ben has the same token, but knows of his removal
 		cy.join(inviter)
-		if knowsBen, knowsDan := cy.Knows(ben.Self().ID), cy.Knows(dan.Self().ID); knowsBen || knowsDan != keepsDan {
+		if knowsBen, knowsDan := cy.IsKnownMember(ben.Self().ID), cy.IsKnownMember(dan.Self().ID); knowsBen || knowsDan != keepsDan {
 			t.Errorf("with the link of %s, cy knows ben: %t, dan: %t", from, knowsBen, knowsDan)
 		}
 	}
@@ -105,7 +105,7 @@ func testOnChange(t *simulation.T) {
 	ben.SetLabelsDigest(cluster.LabelsDigest{Rows: 3})
 	hears("ben has labels", func() bool { return ana.member("ben").LabelsDigest.Rows == 3 })
 	cy.Leave()
-	hears("cy has left", func() bool { return !ana.Knows(cy.Self().ID) })
+	hears("cy has left", func() bool { return !ana.IsKnownMember(cy.Self().ID) })
 	ben.stop(ben.Kill)
 	hears("ben is offline", func() bool { return ana.online() == "" })
 }
@@ -144,9 +144,9 @@ func TestMemberStaysKnownUntilRemovalIsPersisted(t *testing.T) {
 		bo.join(ana)
 		time.Sleep(time.Minute)
 		var wasKnown atomic.Bool
-		beforeWrite.Store(new(func() { wasKnown.Store(ana.Knows(bo.Self().ID)) }))
+		beforeWrite.Store(new(func() { wasKnown.Store(ana.IsKnownMember(bo.Self().ID)) }))
 		ana.remove("bo")
-		if isKnown := ana.Knows(bo.Self().ID); !wasKnown.Load() || isKnown {
+		if isKnown := ana.IsKnownMember(bo.Self().ID); !wasKnown.Load() || isKnown {
 			t.Errorf("bo is known before the write: %v, and after it: %v. Want true and false", wasKnown.Load(), isKnown)
 		}
 	})

@@ -38,7 +38,7 @@ const shownOffline = 10 * time.Minute
 type roster struct {
 	alive                 map[identity.ID]Member // the nodes that memberlist reports as alive
 	known                 map[identity.ID]*peerState
-	onDisk                []contact              // the contacts as last saved; see Knows
+	onDisk                []contact              // the contacts as last saved; see IsKnownMember
 	isPinned              func(identity.ID) bool // reports whether a member must never be forgotten; see KeepContacts
 	removed               []identity.ID          // members removed from the team, the newest last
 	removals              []storedRemoval        // who removed whom, the newest last
@@ -52,8 +52,8 @@ type roster struct {
 	modelDown             bool
 	observers             []func()
 	woken                 time.Time       // when all missing members were last scheduled for dialling; see wake
-	firstNudge, lastNudge time.Time       // see Cluster.Nudge
-	isWakeDue             bool            // Wake has scheduled the next call of wake
+	firstNudge, lastNudge time.Time       // see Cluster.RedialOnRequest
+	isWakeDue             bool            // RedialSoon has scheduled the next call of wake
 	listsReceived         int             // number of member lists received from peers; see Cluster.exchange
 	typed                 map[string]bool // URLs that the user typed; only these may be dialled through a web proxy
 }
@@ -192,10 +192,10 @@ func (c *Cluster) NumJoining() int {
 	return len(c.others(func(_ *Member, k *peerState, _ bool) bool { return k.lastSeen.IsZero() }))
 }
 
-// Knows reports whether a node has been a member, and has neither left permanently nor been forgotten. Once Knows is false,
-// callers delete their copies of the member's model and model card. So Knows stays true until the member list is saved (or
+// IsKnownMember reports whether a node has been a member, and has neither left permanently nor been forgotten. Once IsKnownMember is false,
+// callers delete their copies of the member's model and model card. So IsKnownMember stays true until the member list is saved (or
 // saving fails). Otherwise, after a crash, the saved list could name a member whose files are already deleted.
-func (c *Cluster) Knows(id identity.ID) bool {
+func (c *Cluster) IsKnownMember(id identity.ID) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	k := c.known[id]

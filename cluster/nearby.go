@@ -43,7 +43,7 @@ func (c *Cluster) dialNearby(ctx context.Context, _ *wanted) {
 		if c.others(isThere) != nil {
 			continue
 		}
-		id, err := c.sessions.Meet(ctx, url)
+		id, err := c.sessions.DialURL(ctx, url)
 		if err != nil {
 			c.config.Log.Debug("no member nearby", "url", url, "error", err)
 			continue

@@ -88,7 +88,7 @@ func (c *Cluster) takeRotation(from identity.ID, m newToken) error {
 // changes nothing. If two removals happen at once, the bytewise smaller token wins everywhere.
 func (c *Cluster) takeUnlistedRemoval(ctx context.Context, from identity.ID, m newToken, token identity.Token) error {
 	removal := c.removalOf(m, token)
-	if removal.By == "" && !session.IsTold(ctx) { // only the remover asks for a confirmation
+	if removal.By == "" && !session.IsOneWay(ctx) { // only the remover asks for a confirmation
 		removal.By = from
 		removal.ByName = c.NameOrID(from)
 	}

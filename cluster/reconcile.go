@@ -38,9 +38,9 @@ func (c *Cluster) backoff(missing time.Duration, isUrgent bool) time.Duration {
 // minute is a minute at the usual pace.
 func (c *Cluster) minute() time.Duration { return 24 * c.config.Pace }
 
-// Wake makes all dials due within 5 s. Call it when the user does something. Calls that follow each other closely share
+// RedialSoon makes all dials due within 5 s. Call it when the user does something. Calls that follow each other closely share
 // one round of dials.
-func (c *Cluster) Wake() {
+func (c *Cluster) RedialSoon() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !c.isWakeDue {
@@ -49,9 +49,9 @@ func (c *Cluster) Wake() {
 	}
 }
 
-// Nudge is Wake for a request, which a program may repeat all day. It counts only during the first minute of a series
+// RedialOnRequest is RedialSoon for a request, which a program may repeat all day. It counts only during the first minute of a series
 // of requests, which a pause of a minute ends.
-func (c *Cluster) Nudge() {
+func (c *Cluster) RedialOnRequest() {
 	c.mu.Lock()
 	if time.Since(c.lastNudge) > c.minute() {
 		c.firstNudge = time.Now()
@@ -60,11 +60,11 @@ func (c *Cluster) Nudge() {
 	isDue := time.Since(c.firstNudge) <= c.minute()
 	c.mu.Unlock()
 	if isDue {
-		c.Wake()
+		c.RedialSoon()
 	}
 }
 
-// wake makes all dials due. It runs at the start, after a network change, and from Wake.
+// wake makes all dials due. It runs at the start, after a network change, and from RedialSoon.
 func (c *Cluster) wake() {
 	connected := c.sessions.Peers()
 	c.mu.Lock()

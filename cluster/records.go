@@ -102,7 +102,7 @@ func (n recordsNetwork) Ask(ctx context.Context, peer identity.ID, topic string,
 	return n.Manager.Ask(ctx, peer, topic, body)
 }
 
-func (n recordsNetwork) Knows(id identity.ID) bool { return n.cluster.Knows(id) }
+func (n recordsNetwork) Knows(id identity.ID) bool { return n.cluster.IsKnownMember(id) }
 
 func (n recordsNetwork) IsMetered(id identity.ID) bool {
 	c := n.cluster
@@ -115,5 +115,5 @@ func (n recordsNetwork) IsMetered(id identity.ID) bool {
 }
 
 func (n recordsNetwork) Filter(to identity.ID, isReply bool, batch []byte, count int) ([]byte, error) {
-	return n.cluster.gate(Message{To: to, Topic: "records", Answer: isReply, Body: batch, What: n.cluster.config.Records.What, Count: count})
+	return n.cluster.gate(Message{To: to, Topic: "records", IsReply: isReply, Body: batch, What: n.cluster.config.Records.What, Count: count})
 }

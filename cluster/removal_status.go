@@ -27,8 +27,8 @@ type Conflict struct {
 	IsSplit bool        `json:"split,omitempty"` // its followers are a team of their own; otherwise it was undone here
 }
 
-// ErrApart is the Problem of a member that has followed a removal which does not count for this node.
-var ErrApart = errors.New(`it has followed a removal that does not count. "caucus invite" prints the link to bring it back`)
+// ErrDiverged is the Problem of a member that has followed a removal which does not count for this node.
+var ErrDiverged = errors.New(`it has followed a removal that does not count. "caucus invite" prints the link to bring it back`)
 
 // of returns the history as it applies to a node with this token.
 func (h history) of(token identity.Token) history {

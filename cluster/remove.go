@@ -179,7 +179,7 @@ func (c *Cluster) askMembers(ctx context.Context, topic string, message []byte) 
 func (c *Cluster) find(nameOrID string) (Member, error) {
 	var found []Member
 	var which []string
-	onlyListed := slices.DeleteFunc(c.Keepable(), func(m Member) bool { return c.Knows(m.ID) })
+	onlyListed := slices.DeleteFunc(c.Keepable(), func(m Member) bool { return c.IsKnownMember(m.ID) })
 	for _, m := range slices.Concat(c.others(wasSeen), onlyListed, []Member{c.Self()}) {
 		if m.Name == nameOrID || m.Name+" ("+m.ID.Short()+")" == nameOrID || len(nameOrID) >= 4 && strings.HasPrefix(string(m.ID), nameOrID) {
 			found = append(found, m)

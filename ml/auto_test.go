@@ -59,13 +59,13 @@ func TestAutoClassifiesTextWithRareWords(t *testing.T) {
 func TestAutoTrainsOnDegenerateTables(t *testing.T) {
 	for _, c := range []struct{ name, as, rows string }{
 		{"two rows", "", "1.5,x 2.5,y"},
-		{"two numbers", dataset.AsNumber, "1.5,3 2.5,4"},
+		{"two numbers", dataset.Regression, "1.5,3 2.5,4"},
 		{"one label", "", "1.5,x 2.5,x 0.5,x"},
 		{"labels with one row", "", "1.5,x 2.5,x 0.5,x 0.7,x 4,y 9,z"},
-		{"one other number", dataset.AsNumber, "1.5,0 2.5,0 0.5,0 4,0 7,0 9,5"},
+		{"one other number", dataset.Regression, "1.5,0 2.5,0 0.5,0 4,0 7,0 9,5"},
 		{"holes", "", "1.5,x ,x ,y ,y 2.5,y ,x"},
 		{"huge values", "", "1e300,x -1e300,y 2,x 3,y 5,x"},
-		{"tiny values", dataset.AsNumber, "1e-200,1e-30 3e-200,2e-30 2e-200,5e-30 7e-200,3e-30"},
+		{"tiny values", dataset.Regression, "1e-200,1e-30 3e-200,2e-30 2e-200,5e-30 7e-200,3e-30"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			table := read(t, "a,answer\n"+strings.ReplaceAll(c.rows, " ", "\n"), dataset.Options{Label: "answer", As: c.as})

@@ -81,7 +81,7 @@ func (c *Column) readText(s string) (float64, bool) {
 
 // meansUnknown reports whether s marks a missing value in a numeric or date column.
 func (c *Column) meansUnknown(s string) bool {
-	return table.IsUnknown(s) || slices.ContainsFunc(c.Unknown, func(word string) bool { return strings.EqualFold(word, s) })
+	return table.IsMissingNumber(s) || slices.ContainsFunc(c.Unknown, func(word string) bool { return strings.EqualFold(word, s) })
 }
 
 // WithPeerFormats returns c with its number format completed from others, the same column in teammates' tables. It adopts
@@ -196,9 +196,9 @@ func (c *Column) IsBounded() bool { return !c.Text && c.Date == "" && c.Max > c.
 // A Span is the closed interval from Low to High.
 type Span struct{ Low, High float64 }
 
-// Plain returns the range in which a number can be passed to the model as it is. The range is empty if the column's values
+// PassThroughRange returns the range in which a number can be passed to the model as it is. The range is empty if the column's values
 // may need converting: text, dates, and percentages that may be written as fractions.
-func (c *Column) Plain() Span {
+func (c *Column) PassThroughRange() Span {
 	if c.Text || c.Date != "" || len(c.Cycles) > 0 || c.Form.Fractions {
 		return Span{Low: 1}
 	}

@@ -21,7 +21,7 @@ func (c Card) Check() error {
 	switch {
 	case len(c.Columns) > MaxColumns || len(c.Labels) > MaxColumns:
 		return fmt.Errorf("it has %d features and %d classes; the limit is %d", len(c.Columns), len(c.Labels), MaxColumns)
-	case c.IsPictures() && !c.TakesFile() && slices.ContainsFunc(c.Columns, isFileColumn):
+	case c.IsImageModel() && !c.TakesFile() && slices.ContainsFunc(c.Columns, isFileColumn):
 		return errors.New("it asks for both an image's embedding and its file")
 	case c.Number != nil && len(c.Labels) > 0:
 		return errors.New("it claims both regression and classification")

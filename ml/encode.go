@@ -22,7 +22,7 @@ type Encoder struct {
 func NewEncoder(columns []Column) *Encoder {
 	e := &Encoder{columns: columns, categories: make([]map[string]int, len(columns))}
 	for i, c := range columns {
-		if e.plain = append(e.plain, c.Plain()); len(c.Values) == 0 {
+		if e.plain = append(e.plain, c.PassThroughRange()); len(c.Values) == 0 {
 			continue
 		}
 		choices := map[string]int{}

@@ -41,8 +41,8 @@ type Rare struct {
 // KnowsReliance reports whether it was measured which columns the model relies on. f may be nil.
 func (f *Facts) KnowsReliance() bool { return f != nil && !f.OnlyRare }
 
-// Relied returns the names of the columns in Relies. f may be nil.
-func (f *Facts) Relied() (names []string) {
+// ImportantFeatures returns the names of the columns in Relies. f may be nil.
+func (f *Facts) ImportantFeatures() (names []string) {
 	if f == nil {
 		return nil
 	}

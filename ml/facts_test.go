@@ -110,7 +110,7 @@ func TestFactsCompareModelWithConstantBaseline(t *testing.T) {
 		number := factsOf(t, train.Auto, "x,noise,cost", 200, func(i int, r *rand.Rand) string {
 			return fmt.Sprintf("%.2f,%.2f,%d", effect*float64(i%100)/20+r.NormFloat64(), r.NormFloat64(), i%100)
 		})
-		if number.Fixed != 25 || number.NoBetter != (effect == 0) || slices.Equal(number.Relied(), []string{"x"}) != (effect > 0) {
+		if number.Fixed != 25 || number.NoBetter != (effect == 0) || slices.Equal(number.ImportantFeatures(), []string{"x"}) != (effect > 0) {
 			t.Errorf("numbers, with an effect of %v: %+v", effect, number)
 		}
 	}

@@ -94,7 +94,7 @@ func TestTextRegressionWithMostlyConstantTarget(t *testing.T) {
 			}
 			file += fmt.Sprintf("%v,this %s thing came after %d days in a box\n", stars, word, i)
 		}
-		m := fitted(t, read(t, file, dataset.Options{Label: "stars", As: dataset.AsNumber}), "linear")
+		m := fitted(t, read(t, file, dataset.Options{Label: "stars", As: dataset.Regression}), "linear")
 		answers := ask(t, m, ml.Row{ml.Text("a plain thing")}, ml.Row{ml.Text("a curious thing")})
 		if math.Abs(answers[0].Number-usual) > 0.5 || math.Abs(answers[1].Number-3) > 0.5 {
 			t.Errorf("got %v and %v, want %v and 3", answers[0].Number, answers[1].Number, usual)

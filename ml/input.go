@@ -98,7 +98,7 @@ func (in Input) Convert(v Value) (any, error) {
 		return asGiven(v), nil
 	}
 	text, isText := v.Text()
-	if isText && table.IsUnknown(strings.TrimSpace(text)) {
+	if isText && table.IsMissingNumber(strings.TrimSpace(text)) {
 		return nil, nil
 	}
 	x, ok := toFloat(v)

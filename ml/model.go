@@ -46,8 +46,8 @@ type Prediction struct {
 	IsBusy    bool `json:"-"` // Abstain says only that a model server was overloaded, so the row should be asked again
 }
 
-// Fits reports whether a model has the columns and the labels of a card.
-func Fits(m Model, card Card) bool {
+// MatchesCard reports whether a model has the columns and the labels of a card.
+func MatchesCard(m Model, card Card) bool {
 	own := m.Card().Canonical()
 	return slices.Equal(Names(own.Columns), Names(card.Columns)) && slices.Equal(own.Labels, card.Labels)
 }

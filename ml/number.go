@@ -57,9 +57,9 @@ func (card *NumberCard) IsValid() bool {
 	return card.Spread.Least >= 0 && !slices.ContainsFunc(all, func(x float64) bool { return !(math.Abs(x) < maxNumber) })
 }
 
-// Predicts reports whether the model's labels or numeric target are known. Some models only get their labels later, from
+// HasTarget reports whether the model's labels or numeric target are known. Some models only get their labels later, from
 // the team.
-func (c Card) Predicts() bool { return c.Number != nil || len(c.Labels) > 0 }
+func (c Card) HasTarget() bool { return c.Number != nil || len(c.Labels) > 0 }
 
 // maxNumber is the upper limit for valid numbers. It is small enough that their sums stay finite.
 const maxNumber = 1e100
@@ -122,7 +122,7 @@ func NewSpread(numbers, errors []float64) Spread {
 // is 0 (unknown), it keeps six significant digits.
 func Round(x, margin float64) string {
 	if margin <= 0 {
-		return strconv.FormatFloat(Digits(x, 6), 'f', -1, 64)
+		return strconv.FormatFloat(RoundSignificant(x, 6), 'f', -1, 64)
 	}
 	power := max(-15, int(math.Floor(math.Log10(margin)))-1)
 	unit := math.Pow10(power)
@@ -145,8 +145,8 @@ func Thousands(number string) string {
 	return number
 }
 
-// Digits rounds x to the given number of significant digits.
-func Digits(x float64, digits int) float64 {
+// RoundSignificant rounds x to the given number of significant digits.
+func RoundSignificant(x float64, digits int) float64 {
 	x, _ = strconv.ParseFloat(strconv.FormatFloat(x, 'g', digits, 64), 64)
 	return x
 }

@@ -48,13 +48,13 @@ func TestTaskIsInferredAsRegressionOrClassification(t *testing.T) {
 		want          string // text expected in the notes or the error
 	}{
 		{"grades", grades, "", false, "The 6 distinct numbers in y are treated as classes. For regression: --as number"},
-		{"grades", grades, dataset.AsNumber, true, ""},
+		{"grades", grades, dataset.Regression, true, ""},
 		{"prices", prices, "", true, ""},
 		{"14 in 26 rows", tiny, "", true, ""},
-		{"14 in 26 rows", tiny, dataset.AsLabels, false, ""},
-		{"prices", prices, dataset.AsLabels, false, "y has too many distinct numbers for classification"},
-		{"words", column(func(i int) string { return []string{"low", "high"}[i%2] }), dataset.AsNumber, false, "y cannot be a regression target: it holds text"},
-		{"the same price", column(func(int) string { return "5" }), dataset.AsNumber, false, "at least two distinct values"},
+		{"14 in 26 rows", tiny, dataset.Classification, false, ""},
+		{"prices", prices, dataset.Classification, false, "y has too many distinct numbers for classification"},
+		{"words", column(func(i int) string { return []string{"low", "high"}[i%2] }), dataset.Regression, false, "y cannot be a regression target: it holds text"},
+		{"the same price", column(func(int) string { return "5" }), dataset.Regression, false, "at least two distinct values"},
 		{"a wrong word", grades, "price", false, `choose number (regression) or labels (classification)`},
 	} {
 		table, err := dataset.Read(strings.NewReader(c.csv), dataset.Options{Label: "y", As: c.as})
@@ -65,7 +65,7 @@ func TestTaskIsInferredAsRegressionOrClassification(t *testing.T) {
 		if !strings.Contains(text, c.want) || err == nil && (table.Numbers != nil) != c.number {
 			t.Errorf("%s as %q: %s", c.name, c.as, text)
 		}
-		if err == nil && c.number && table.Answer(3) == "" {
+		if err == nil && c.number && table.TargetText(3) == "" {
 			t.Errorf("%s: no answer", c.name)
 		}
 	}

@@ -32,7 +32,7 @@ func TestAutocorrelatedRows(t *testing.T) {
 			return fmt.Sprintf("%.3f,%d", float64(target(i))+r.NormFloat64()/3, target(i))
 		})
 	}
-	classes, numbers := dataset.Options{}, dataset.Options{As: dataset.AsNumber}
+	classes, numbers := dataset.Options{}, dataset.Options{As: dataset.Regression}
 	for name, c := range map[string]struct {
 		file    string
 		options dataset.Options

@@ -98,8 +98,8 @@ func (c Card) Label(label string) string {
 
 var labelNames = []string{"label", "target", "class", "species", "outcome", "diagnosis", "survived"}
 
-// LabelColumn returns the index of the column whose name suggests that it is the target, or -1.
-func LabelColumn(names []string) int {
+// GuessTargetColumn returns the index of the column whose name suggests that it is the target, or -1.
+func GuessTargetColumn(names []string) int {
 	for _, usual := range labelNames {
 		if i := slices.IndexFunc(names, func(name string) bool { return ColumnKey(name) == usual }); i >= 0 {
 			return i

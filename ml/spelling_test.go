@@ -42,7 +42,7 @@ func TestMatchLabel(t *testing.T) {
 }
 
 func TestTargetValueIsParsedWithTablesDecimalComma(t *testing.T) {
-	people := read(t, "age;height\n20;1,5\n30;1,75\n40;2,1\n", dataset.Options{Label: "height", As: dataset.AsNumber})
+	people := read(t, "age;height\n20;1,5\n30;1,75\n40;2,1\n", dataset.Options{Label: "height", As: dataset.Regression})
 	card := ml.Card{Number: people.NumberCard()}
 	for _, answer := range []string{"1,882", "1.882"} { // the second is how a node has stored the first
 		if got := card.Label(answer); got != "1.882" {

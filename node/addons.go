@@ -53,7 +53,7 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 	student.Start(s, student.Config{Taken: test.Taken, Table: c.Table, Params: c.Params, Gate: test.Gate})
 	evaluator := scoring.Start(s.Team, c.scoringConfig(heldOut, labelled, test))
 	s.OnRound = append(s.OnRound, evaluator.OnRound)
-	s.OnAwait = append(s.OnAwait, evaluator.Hurry)
+	s.OnAwait = append(s.OnAwait, evaluator.SkipDebounce)
 	evaluate.Start(s, evaluator, test, uploadReader)
 
 	n.team.Refresh() // update the team's snapshot (View) with what the add-ons have loaded from disk

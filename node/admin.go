@@ -80,7 +80,7 @@ func (n *Node) adminNotes(admin cluster.Admin) (notes []string) {
 	}
 	var dropouts []string
 	for _, m := range n.cluster.Away() {
-		hasOtherLink := errors.Is(m.Problem, session.ErrNewer) || errors.Is(m.Problem, cluster.ErrApart)
+		hasOtherLink := errors.Is(m.Problem, session.ErrNewer) || errors.Is(m.Problem, cluster.ErrDiverged)
 		if m.ID == admin.ID && errors.Is(m.Problem, session.ErrOlder) {
 			notes = append(notes, "the administrator "+admin.Name+" has an older join link, or has left the team")
 		} else if m.ID != admin.ID && hasOtherLink {

@@ -45,7 +45,7 @@ type Config struct {
 	LentFile    []byte                       // the serialised Model (lent.Encode) or its predictions, for teammates; nil shares neither
 	NotLent     error                        // why LentFile is nil, although the user asked for it
 	Policy      export.Policy                // which copies may leave; LentFile has passed it
-	Mailed      []*lend.Parcel               // other people's models, loaded from files (--with); they vote like members
+	Mailed      []*lend.SignedModel          // other people's models, loaded from files (--with); they vote like members
 	MailedFiles []string                     // the absolute paths of those files
 	Listen      string                       // host:port; the defaults are all interfaces and the first free port from 5001
 	PublicURL   string                       // address on the Internet; by default the node asks a local ngrok agent

@@ -54,7 +54,7 @@ func aDay(t *simulation.T, root string, lender *running, out *told) *running {
 	}
 	started, err := node.Start(t.Context(), node.Config{
 		Machine: t.Local.MachineWith(root),
-		Name:    "ana", Model: model, Table: iris, Groups: centroids.Of(iris, 0, model.Card()), LabelsFrom: []string{"ben"},
+		Name:    "ana", Model: model, Table: iris, Groups: centroids.FromDataset(iris, 0, model.Card()), LabelsFrom: []string{"ben"},
 		Join: []identity.Link{link}, Listen: "127.0.0.1:0", Log: slog.New(slog.NewTextHandler(out, nil)),
 	})
 	if err != nil {

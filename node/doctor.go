@@ -25,7 +25,7 @@ const (
 func (n *Node) doctor() []api.Finding {
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second) // a language model may need 15 s
 	defer cancel()
-	n.cluster.Wake()
+	n.cluster.RedialSoon()
 	here, missing := n.others()
 	in, status := n.status(here, missing)
 	found := []api.Finding{n.checkAddress(ctx, here), {Question: amIIn, OK: in, What: status}}
@@ -89,7 +89,7 @@ func (n *Node) checkModel(ctx context.Context) (found []api.Finding) {
 	wrong := func(what, do string) {
 		found = append(found, api.Finding{Question: withModel, What: what, Do: do})
 	}
-	view := n.team.Now()
+	view := n.team.CurrentView()
 	model, card := view.Self.Model, view.Self.Card
 	row := make(ml.Row, len(card.Columns))
 	for i, c := range card.Columns {

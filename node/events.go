@@ -50,7 +50,7 @@ func (n *Node) observe() {
 	}
 	n.observer = o
 	n.onClose(o.close)
-	n.events.Publish(memberEvent(api.EventStart, n.members(n.team.Now()).Members[0]))
+	n.events.Publish(memberEvent(api.EventStart, n.members(n.team.CurrentView()).Members[0]))
 	o.update()
 	n.team.Watch(func(context.Context, *team.View) { o.update() })
 }
@@ -61,7 +61,7 @@ func (n *Node) PublishChanges() { n.observer.update() }
 func (o *observer) update() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	v := o.node.team.Now()
+	v := o.node.team.CurrentView()
 	now := o.node.members(v)
 	o.publishRemovals(v)
 	o.publishResignation()
@@ -150,7 +150,7 @@ func (o *observer) publishArrivals(now api.Members, v *team.View) {
 		}
 		online[id] = m
 		known[id] = m.Name
-		if i > 0 && !wasOnline && o.node.cluster.Knows(id) {
+		if i > 0 && !wasOnline && o.node.cluster.IsKnownMember(id) {
 			o.publishArrival(m)
 		}
 		if m.Down && !was.Down {

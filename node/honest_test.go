@@ -200,8 +200,8 @@ func testSelfWeightDoesNotSuppressTeammateWithSameTable(t *simulation.T) {
 	asker.Trust = []string{"tree"} // or the audit would mute it, and leave no need for a self weight
 	n := runAll(t, t.TempDir(), asker, learner(t, "linear", csv), learner(t, "tree", contrary))[0]
 	eventually(t, "[held_out held_out ]", func() string { return fmt.Sprint(origins(t, n, 3)) })
-	if e := scoreboard(t, n, 3); n.Worth().SelfWeight < 0.5 || e.Members[1].Counts < e.Members[0].Counts {
-		t.Errorf("the own part is %v: %+v", n.Worth().SelfWeight, e.Members)
+	if e := scoreboard(t, n, 3); n.EnsembleGain().SelfWeight < 0.5 || e.Members[1].Counts < e.Members[0].Counts {
+		t.Errorf("the own part is %v: %+v", n.EnsembleGain().SelfWeight, e.Members)
 	}
 }
 

@@ -48,7 +48,7 @@ func (n *Node) meet(ctx context.Context, isRejoining bool) {
 	if !n.cluster.IsAlone() {
 		n.team.Refresh()
 		n.team.AwaitCards(ctx)
-		n.addOns.adoptNames(ctx, n.team.Now())
+		n.addOns.adoptNames(ctx, n.team.CurrentView())
 	}
 }
 
@@ -200,14 +200,14 @@ func lockedOut(why, name string, err error) error {
 // HasNotJoined reports whether this node is outside the team that it should be in. It is false for a member that restarts
 // with its own team's link while all teammates are offline: its replies already list them as missing.
 func (n *Node) HasNotJoined() bool {
-	if !n.cluster.Joining().IsPending && len(n.team.Now().Away) == 0 { // each request comes here; JoinProblem is slower
+	if !n.cluster.Joining().IsPending && len(n.team.CurrentView().Away) == 0 { // each request comes here; JoinProblem is slower
 		return false
 	}
 	problem := n.JoinProblem()
 	switch {
 	case problem == nil:
 		return false
-	case errors.Is(problem, session.ErrToken), errors.Is(problem, session.ErrFull), n.team.Now().IsAlone:
+	case errors.Is(problem, session.ErrToken), errors.Is(problem, session.ErrFull), n.team.CurrentView().IsAlone:
 		return true
 	}
 	return !slices.ContainsFunc(n.links, func(link identity.Link) bool { return hasTokenOf(n.finder, link) })

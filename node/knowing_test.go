@@ -25,7 +25,7 @@ func startWith(t *simulation.T, root, name, csv string, join ...*running) *runni
 	if err != nil {
 		t.Fatal(err)
 	}
-	return run(t, root, node.Config{Name: name, Model: model, Groups: centroids.Of(table, 0, model.Card())}, join...)
+	return run(t, root, node.Config{Name: name, Model: model, Groups: centroids.FromDataset(table, 0, model.Card())}, join...)
 }
 
 // fruits returns 40 rows of one kind, with about the given weight.
@@ -81,7 +81,7 @@ func testPerMemberConstantColumnSelectsMember(t *simulation.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		nodes = append(nodes, run(t, root, node.Config{Name: "class-" + class, Model: model, Groups: centroids.Of(table, 0, model.Card())}, nodes...))
+		nodes = append(nodes, run(t, root, node.Config{Name: "class-" + class, Model: model, Groups: centroids.FromDataset(table, 0, model.Card())}, nodes...))
 	}
 	for query, want := range map[string]string{"deck=1&age=20": "yes", "deck=3&age=20": "no"} {
 		eventually(t, want, func() string {

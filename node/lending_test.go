@@ -31,7 +31,7 @@ func startLender(t *simulation.T, root, name, kind string, table *dataset.Datase
 	if err != nil {
 		t.Fatal(err)
 	}
-	return run(t, root, node.Config{Name: name, Model: model, Table: table, LentFile: file, Groups: centroids.Of(table, 0, model.Card())}, join...)
+	return run(t, root, node.Config{Name: name, Model: model, Table: table, LentFile: file, Groups: centroids.FromDataset(table, 0, model.Card())}, join...)
 }
 
 // answers returns the predictions for some flowers, and who gave them.
@@ -265,7 +265,7 @@ func testLentModelsAreScoredWithMostlyZeroTarget(t *simulation.T) {
 			}
 			csv += fmt.Sprintf("%d,%d,%.1f\n", 40+(i*7+seed)%50, (i*3+seed)%20, rain)
 		}
-		table, err := dataset.Read(strings.NewReader(csv), dataset.Options{As: dataset.AsNumber})
+		table, err := dataset.Read(strings.NewReader(csv), dataset.Options{As: dataset.Regression})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -228,13 +228,13 @@ func (n *Node) Close() (err error) {
 func (n *Node) Name() string { return n.folder.Name() }
 
 // Card returns the model card. If the model came without column or label names, they may be taken from another member.
-func (n *Node) Card() ml.Card { return n.team.Now().Self.Card.Card }
+func (n *Node) Card() ml.Card { return n.team.CurrentView().Self.Card.Card }
 
 // Changed returns a channel that is closed when the members, their evaluation results or the node's address change.
-func (n *Node) Changed() <-chan struct{} { return n.team.Now().Replaced() }
+func (n *Node) Changed() <-chan struct{} { return n.team.CurrentView().Replaced() }
 
-// Worth says whether the team predicts this node's rows better than this node's model does alone.
-func (n *Node) Worth() api.Worth { return n.team.Now().Worth() }
+// EnsembleGain says whether the team predicts this node's rows better than this node's model does alone.
+func (n *Node) EnsembleGain() api.Worth { return n.team.CurrentView().EnsembleGain() }
 
 // Events returns the stream of what happens in the node and its team.
 func (n *Node) Events() *event.Stream { return n.events }
@@ -242,8 +242,8 @@ func (n *Node) Events() *event.Stream { return n.events }
 // URL returns the address of the node on this machine.
 func (n *Node) URL() string { return n.url }
 
-// PageLink returns the local URL of the web UI, with the password.
-func (n *Node) PageLink() string { return n.url + "/#password=" + n.folder.Password() }
+// WebUILink returns the local URL of the web UI, with the password.
+func (n *Node) WebUILink() string { return n.url + "/#password=" + n.folder.Password() }
 
 // Joined returns a channel that receives the result of the first attempt to join.
 func (n *Node) Joined() <-chan error { return n.joined }

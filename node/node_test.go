@@ -104,7 +104,7 @@ func addressOf(n *running) string {
 }
 
 func password(n *running) string {
-	_, password, _ := strings.Cut(n.PageLink(), "#password=")
+	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
 	return password
 }
 

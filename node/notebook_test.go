@@ -51,7 +51,7 @@ func startSlowNotebook(t *simulation.T, root, target string, least int, takes ti
 	}
 	time.AfterFunc(takes, func() { given <- votes })
 	return run(t, root, node.Config{
-		Name: "ana", Model: model, Table: table, Groups: centroids.Of(table, least, card), MinRows: least, HeldOut: given,
+		Name: "ana", Model: model, Table: table, Groups: centroids.FromDataset(table, least, card), MinRows: least, HeldOut: given,
 	})
 }
 

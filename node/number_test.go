@@ -66,7 +66,7 @@ func sellers(t *simulation.T, wrong int, unit float64) []*running {
 		if err != nil {
 			t.Fatal(err)
 		}
-		c := node.Config{Name: fmt.Sprint("seller-", i+1), Model: model, Groups: centroids.Of(table, 0, model.Card())}
+		c := node.Config{Name: fmt.Sprint("seller-", i+1), Model: model, Groups: centroids.FromDataset(table, 0, model.Card())}
 		nodes = append(nodes, run(t, root, c, nodes[:min(i, 1)]...))
 	}
 	eventually(t, "5", func() string { return fmt.Sprint(len(nodes[0].Members(t.Context()).Members)) })

@@ -47,7 +47,7 @@ func testATeammateGetsOriginalCells(t *simulation.T) {
 	table := must(dataset.Read(strings.NewReader(file), dataset.Options{}))
 	own := must(train.New(t.Context(), table, train.Options{Kind: "knn"}))
 	app := start(t, root, "app", model)
-	ana := run(t, root, node.Config{Name: "ana", Model: own, Groups: centroids.Of(table, 0, own.Card())}, app)
+	ana := run(t, root, node.Config{Name: "ana", Model: own, Groups: centroids.FromDataset(table, 0, own.Card())}, app)
 
 	reply(t, ana, "zip=01001&plan=%20pro")
 	received(" pro|01001")

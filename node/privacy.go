@@ -38,9 +38,9 @@ func (c Config) card() team.Card {
 	}
 	if t := c.Table; t != nil && t.Len() >= c.MinRows {
 		card.StatesPersons = t.StatesPersons
-		card.Skew = weight.Skew(t.Y, len(t.Labels))
-		if !card.IsPictures() {
-			card.Spare = heldout.Spare(c.Model, t)
+		card.Skew = weight.ClassImbalance(t.Y, len(t.Labels))
+		if !card.IsImageModel() {
+			card.Spare = heldout.UnusedColumns(c.Model, t)
 			card.Standard = compare.Standardised(t.Columns, t.Len(), t.Row)
 		}
 	}
@@ -56,12 +56,12 @@ func (c Config) unlistedCategories() []string {
 	return privacy.UnlistedCategories(c.Model.Card(), c.LentFile)
 }
 
-// InCopy tells the owner what others can find out from the lent copy.
-func (c Config) InCopy() string {
+// LentFileDisclosure tells the owner what others can find out from the lent copy.
+func (c Config) LentFileDisclosure() string {
 	if c.lendsModel() {
-		return privacy.InCopy(c.wholeCard(), c.unlistedCategories(), c.MinRows)
+		return privacy.LentModelDisclosure(c.wholeCard(), c.unlistedCategories(), c.MinRows)
 	}
-	text := privacy.InLentPredictions(lentpredictions.Count(c.LentFile))
+	text := privacy.LentPredictionsDisclosure(lentpredictions.Count(c.LentFile))
 	if c.RowIDs != nil {
 		text += fmt.Sprintf(" Anyone who guesses a value of %s can also read its prediction, and your out-of-fold prediction for it.", c.RowIDs.Column)
 	}
@@ -129,7 +129,7 @@ func (n *Node) countSentRows(model ml.Model) {
 
 // sheet returns the report on what data leaves this node: f, updated with the current members and the counts of data sent.
 func (n *Node) sheet(f privacy.Facts) api.Sheet {
-	v := n.team.Now()
+	v := n.team.CurrentView()
 	f.Name, f.Card, f.Whole = n.Name(), v.Self.Card, v.Self.Model.Card().CountingPersons(f.Whole.PersonCounts)
 	f.Public = cmp.Or(n.public.URL(), f.Public)
 	labelled := n.addOns.labels()
@@ -137,14 +137,14 @@ func (n *Node) sheet(f privacy.Facts) api.Sheet {
 	f.ExtraColumns = n.addOns.extraColumns(v.Schema.Names)
 	isListed := func(m *team.Member) bool { return v.Member(m.ID) != nil }
 	f.Members = slices.Concat(v.Members[1:], slices.DeleteFunc(slices.Clone(v.Away), isListed))
-	f.Members = slices.DeleteFunc(f.Members, func(m *team.Member) bool { return m.IsMailed() && !n.team.Cluster.Knows(m.ID) })
+	f.Members = slices.DeleteFunc(f.Members, func(m *team.Member) bool { return m.IsMailed() && !n.team.Cluster.IsKnownMember(m.ID) })
 	for _, m := range f.Members {
 		if m.Lent != nil && !m.Lent.Mailed {
 			f.Borrowed = append(f.Borrowed, m.Name)
 		}
 	}
 	f.Left, f.Address = n.sent.Counts(), strings.TrimPrefix(n.url, "http://")
-	sheet := f.Sheet()
+	sheet := f.Report()
 	if labelled.Withheld > 0 {
 		const text = "Which labelled rows stay? Those that you added while predicting locally (now %d). " +
 			"Members get them only if you agree, in the web UI or in a terminal: %s"

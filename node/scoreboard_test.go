@@ -41,7 +41,7 @@ func learner(t testing.TB, kind, csv string, drop ...string) node.Config {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return node.Config{Name: kind, Model: model, Table: table, Groups: centroids.Of(table, 0, model.Card())}
+	return node.Config{Name: kind, Model: model, Table: table, Groups: centroids.FromDataset(table, 0, model.Card())}
 }
 
 // scoreboard waits until the scoreboard has the given number of members.

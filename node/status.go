@@ -19,7 +19,7 @@ import (
 )
 
 // Members returns the team, this node first.
-func (n *Node) Members(context.Context) api.Members { return n.members(n.team.Now()) }
+func (n *Node) Members(context.Context) api.Members { return n.members(n.team.CurrentView()) }
 
 func (n *Node) members(view *team.View) api.Members {
 	members := n.recent.Members(view)
@@ -81,7 +81,7 @@ func (n *Node) invitation(members []api.Member) string {
 	settings := "--model " + api.NewKind(members)
 	if card := n.Card(); n.addOns.teamHasHandOut() {
 		settings = "" // a student's node downloads the teacher's table; the model is chosen later
-	} else if card.IsPictures() {
+	} else if card.IsImageModel() {
 		settings = "--data YOUR-PICTURES/"
 	} else if card.Target != "" && !card.IsIris() {
 		settings = "--data YOUR.csv" + shell.Flag("label", card.Target)
@@ -205,7 +205,7 @@ func (n *Node) LinkNote() string {
 // others returns the names of the online teammates, and of those that recently dropped out without announcing it. If nobody
 // is online, the second list also has those that dropped out days ago.
 func (n *Node) others() (here, missing []string) {
-	for _, m := range n.team.Now().Members[1:] {
+	for _, m := range n.team.CurrentView().Members[1:] {
 		if m.Since.IsZero() || m.IsArriving() { // the first is an absent lender
 			continue
 		}
@@ -235,9 +235,9 @@ func (n *Node) NumPresent() int {
 // StillAdopting returns the names of the members that have just joined without classes, and when that excuse ends for
 // all. A model server takes them from a teammate within seconds, so a warning that it cannot vote would be a false alarm.
 func (n *Node) StillAdopting() (names []string, until time.Time) {
-	for _, m := range n.team.Now().Members[1:] {
+	for _, m := range n.team.CurrentView().Members[1:] {
 		end := m.Since.Add(joinTimeout)
-		if m.Online && (m.Profile == nil || !m.Predicts()) && time.Now().Before(end) {
+		if m.Online && (m.Profile == nil || !m.HasTarget()) && time.Now().Before(end) {
 			names = append(names, m.Name)
 			if end.After(until) {
 				until = end

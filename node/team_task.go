@@ -27,7 +27,7 @@ func teamTask(view *team.View) *api.TeamTask {
 	example := group[0]
 	task := &api.TeamTask{
 		Target:    example.Target,
-		Images:    example.IsPictures(),
+		Images:    example.IsImageModel(),
 		WholeTeam: !slices.ContainsFunc(teammates, (*team.Member).SharesTask),
 	}
 	if !task.Images {
@@ -48,7 +48,7 @@ func teamTask(view *team.View) *api.TeamTask {
 func largestOtherTask(teammates []*team.Member, irisClasses int) (largest []*team.Member) {
 	byTarget := map[string][]*team.Member{}
 	for _, m := range teammates {
-		if m.Profile == nil || m.SharesTask() || !m.Predicts() {
+		if m.Profile == nil || m.SharesTask() || !m.HasTarget() {
 			continue
 		}
 		mayBeUnnamedIris := m.Target == "" && len(m.Labels) == irisClasses

@@ -177,8 +177,8 @@ func testEnsembleOnIIDDataIsNoWorseAndMatchesWeights(t *simulation.T) {
 		var c api.Consensus
 		var worth api.Worth
 		eventually(t, "measured 5 true", func() string {
-			worth, c = n.Worth(), reply(t, n, "area=120&year=1970&for=me")
-			return fmt.Sprint(worth.State, " ", c.Counted, " ", worth == n.Worth())
+			worth, c = n.EnsembleGain(), reply(t, n, "area=120&year=1970&for=me")
+			return fmt.Sprint(worth.State, " ", c.Counted, " ", worth == n.EnsembleGain())
 		})
 		sum := 0.0
 		for _, v := range c.Votes {

@@ -36,7 +36,7 @@ func owner(t testing.TB, name, csv string) node.Config {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return node.Config{Name: name, Model: model, Table: table, Groups: centroids.Of(table, 0, model.Card())}
+	return node.Config{Name: name, Model: model, Table: table, Groups: centroids.FromDataset(table, 0, model.Card())}
 }
 
 // town returns houses whose usual price is multiplied by a factor.
@@ -65,7 +65,7 @@ func runAll(t *simulation.T, root string, configs ...node.Config) (nodes []*runn
 func saysWorth(t testing.TB, n *running, want string) {
 	t.Helper()
 	eventually(t, want, func() string {
-		if text := n.Worth().Text; !strings.Contains(text, want) {
+		if text := n.EnsembleGain().Text; !strings.Contains(text, want) {
 			return text
 		}
 		return want
@@ -84,14 +84,14 @@ func TestSelfWeightKeepsEnsembleAsGoodAsOwnModel(t *testing.T) {
 			prepare(&ana, &bo, &cy)
 			n := runAll(t, t.TempDir(), ana, bo, cy)[0]
 			saysWorth(t, n, "The ensemble is worse than your model on your rows: its predictions of price are higher than yours.")
-			if choice := n.Worth().Choice; !strings.Contains(choice, "--for me") || !strings.Contains(choice, "--for anyone") {
+			if choice := n.EnsembleGain().Choice; !strings.Contains(choice, "--for me") || !strings.Contains(choice, "--for anyone") {
 				t.Errorf("the node does not say what to type: %q", choice)
 			}
 			e := evaluate(t, n)
 			if alone := e.Members[0].Number.Error; e.Joint.Number.Error > 1.1*alone || e.Anyone.Number.Error < 5*alone {
 				t.Errorf("off by %.0f alone, %+v together, %+v for anyone", alone, e.Joint.Number, e.Anyone.Number)
 			}
-			eventually(t, fmt.Sprint(bo.LentFile != nil), func() string { return fmt.Sprint(strings.Contains(n.Worth().Text, "of your own rows: MAE")) })
+			eventually(t, fmt.Sprint(bo.LentFile != nil), func() string { return fmt.Sprint(strings.Contains(n.EnsembleGain().Text, "of your own rows: MAE")) })
 		})
 	}
 }
@@ -160,7 +160,7 @@ func testTeamComparisonUsesLabelsAndSurvivesRestart(t *simulation.T) {
 	if _, err := clientOf(nodes[0]).AddTable(t.Context(), api.TestTable{CSV: houseTable(houses(30, 3), 1)}); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "30", func() string { return fmt.Sprint(nodes[0].Worth().Rows) })
+	eventually(t, "30", func() string { return fmt.Sprint(nodes[0].EnsembleGain().Rows) })
 	nodes[0].Close()
 	nodes[1].Close()
 	saysWorth(t, run(t, root, ana), "of your own rows: MAE")

@@ -79,7 +79,7 @@ func TestNoModelExportBypassesExportPolicy(t *testing.T) {
 	for step, allowed := range copyMakers {
 		got := slices.Compact(slices.Sorted(slices.Values(callers[step])))
 		if !slices.Equal(got, slices.Sorted(slices.Values(allowed))) {
-			t.Errorf("%s is in %v, want %v: use the copy that applyExportPolicy makes, node.Config.LentCopy", step, got, allowed)
+			t.Errorf("%s is in %v, want %v: use the copy that applyExportPolicy makes, node.Config.LentFile", step, got, allowed)
 		}
 	}
 }

@@ -55,7 +55,7 @@ func inBothTasks(t *testing.T, test func(*testing.T, *dataset.Dataset)) {
 		test(t, must(dataset.Read(strings.NewReader(sizes), dataset.Options{Label: "size"})))
 	})
 	t.Run("regression", func(t *testing.T) {
-		test(t, must(dataset.Read(strings.NewReader(masses), dataset.Options{Label: "mass", As: dataset.AsNumber})))
+		test(t, must(dataset.Read(strings.NewReader(masses), dataset.Options{Label: "mass", As: dataset.Regression})))
 	})
 }
 
@@ -141,14 +141,14 @@ func TestLentPredictionsConform(t *testing.T) {
 		if err := w.Add(t.Context(), input.Rows{Names: input.NamesOf(card.Columns), Values: petals}); err != nil {
 			t.Fatal(err)
 		}
-		centroids := centroids.Of(data, 5, card)
-		w.AddMeans(t.Context(), centroids)
+		centroids := centroids.FromDataset(data, 5, card)
+		w.AddCentroids(t.Context(), centroids)
 		m := must(lentpredictions.Read(must(w.File()), card))
 		t.Run("by row", func(t *testing.T) {
 			checkModel(t, m, petals, ml.Properties{InProcess: true, Fast: true, Lendable: true})
 		})
 		t.Run("by nearest centroid", func(t *testing.T) {
-			checkModel(t, m.ByNearestGroup(centroids), petals, ml.Properties{InProcess: true, Fast: true})
+			checkModel(t, m.ByNearestCentroid(centroids), petals, ml.Properties{InProcess: true, Fast: true})
 		})
 	})
 }

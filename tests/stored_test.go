@@ -215,7 +215,7 @@ func TestOldPackShowsCategoriesOnlyToOwner(t *testing.T) {
 	team := must(pack.Read(must(os.ReadFile("tests/testdata/0.3.0/team.caucus"))))
 	n := must(node.Start(t.Context(), node.Config{Model: team, Listen: "127.0.0.1:0"}))
 	defer n.Close()
-	_, password, _ := strings.Cut(n.PageLink(), "#password=")
+	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
 	for password, sees := range map[string]bool{"": false, password: true} {
 		client := api.NewClient(n.URL(), password)
 		typo := api.Features{ByName: map[string]ml.Value{"km": ml.Number(3), "bike": ml.Text("carg")}}
@@ -321,7 +321,7 @@ func startWith(t *testing.T, file string, c node.Config) *api.Client {
 	c.DrainTimeout = time.Millisecond // no request is in flight when the test ends
 	n := must(node.Start(t.Context(), c))
 	t.Cleanup(func() { n.Close() })
-	_, password, _ := strings.Cut(n.PageLink(), "#password=")
+	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
 	return api.NewClient(n.URL(), password)
 }
 

@@ -69,7 +69,7 @@ func main() {
 	s, read := study{title: "accuracy in %", splits: labelSplits, joint: accuracy, plain: plainAccuracy}, labelSamples
 	if *numbers {
 		s, read = study{title: "R²", splits: numberSplits, joint: rSquared, plain: plainRSquared}, numberSamples
-		s.setup.As = dataset.AsNumber
+		s.setup.As = dataset.Regression
 	}
 	s.setup.For, s.setup.Kinds = *whose, []string{"randforest", "boost", "knn", "svm"}
 	if *lend {

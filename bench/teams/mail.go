@@ -22,7 +22,7 @@ func (s Setup) StartByMail(tables, asked []Rows) (nodes []Node, stop func()) {
 	m := machine.This()
 	m.Home = root
 	var configs []node.Config
-	var mailed []*lend.Parcel
+	var mailed []*lend.SignedModel
 	for i, rows := range tables {
 		c := s.config(i, rows)
 		if !s.Lend {
@@ -54,7 +54,7 @@ func answersTo(asked []Rows, c node.Config) []byte {
 			Check(w.Add(context.Background(), chunk.Rows))
 		}
 	}
-	w.AddMeans(context.Background(), c.Groups)
+	w.AddCentroids(context.Background(), c.Groups)
 	file, err := w.File()
 	Check(err)
 	return file

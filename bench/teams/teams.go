@@ -72,7 +72,7 @@ func start(c node.Config) Node {
 	n, err := node.Start(context.Background(), c)
 	Check(err)
 	Check(<-n.Joined())
-	_, password, _ := strings.Cut(n.PageLink(), "#password=")
+	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
 	return Node{api.NewClient(n.URL(), password), n}
 }
 
@@ -89,7 +89,7 @@ func (s Setup) config(i int, rows Rows) node.Config {
 	model, err := train.New(context.Background(), table, train.Options{Kind: s.Kinds[i%len(s.Kinds)]})
 	Check(err)
 	c := node.Config{
-		Name: fmt.Sprintf("node-%d", i+1), Model: model, Table: table, Groups: centroids.Of(table, 0, model.Card()), For: s.For,
+		Name: fmt.Sprintf("node-%d", i+1), Model: model, Table: table, Groups: centroids.FromDataset(table, 0, model.Card()), For: s.For,
 		Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler),
 	}
 	if s.Lend {
@@ -124,7 +124,7 @@ func (n Node) TooGood() (names []string) {
 	return names
 }
 
-func (n Node) hasMeasured() bool { return n.node.Worth().State != api.Measuring }
+func (n Node) hasMeasured() bool { return n.node.EnsembleGain().State != api.Measuring }
 
 // Teach gives the node labelled rows, and waits until it has learnt from them.
 func (n Node) Teach(rows Rows) {
@@ -149,7 +149,7 @@ func (n Node) wait(condition func() bool) {
 	for start := time.Now(); !condition(); time.Sleep(20 * time.Millisecond) {
 		if time.Since(start) > 3*time.Minute {
 			team, _ := n.Members(context.Background())
-			log.Fatalf("the nodes do not work together. %s It sees: %+v", n.node.Worth().Text, team.Members)
+			log.Fatalf("the nodes do not work together. %s It sees: %+v", n.node.EnsembleGain().Text, team.Members)
 		}
 	}
 }

@@ -106,9 +106,9 @@ func CatchesUp(c *x509.Certificate) bool {
 // ErrToken says that a certificate was made with another token.
 var ErrToken = errors.New("the token does not match this team's")
 
-// OfCertificate verifies a peer's certificate against the token, and returns the peer's id and serial. If only the
+// VerifyCertificate verifies a peer's certificate against the token, and returns the peer's id and serial. If only the
 // signature is wrong, it returns the id along with ErrToken.
-func OfCertificate(c *x509.Certificate, token Token) (id ID, serial uint32, err error) {
+func VerifyCertificate(c *x509.Certificate, token Token) (id ID, serial uint32, err error) {
 	public, ok := c.PublicKey.(ed25519.PublicKey)
 	if !ok {
 		return "", 0, ErrToken

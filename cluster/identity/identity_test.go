@@ -61,11 +61,11 @@ func TestCertificate(t *testing.T) {
 	if shown.NotAfter.Year() > 1 {
 		t.Error("the certificate has a date, so a wrong clock could refuse it")
 	}
-	id, serial, err := identity.OfCertificate(shown, token)
+	id, serial, err := identity.VerifyCertificate(shown, token)
 	if id != key.ID() || serial != 42 || err != nil {
 		t.Error(id, serial, err)
 	}
-	if _, _, err := identity.OfCertificate(shown, identity.NewToken()); err != identity.ErrToken {
+	if _, _, err := identity.VerifyCertificate(shown, identity.NewToken()); err != identity.ErrToken {
 		t.Error(err)
 	}
 }

@@ -30,7 +30,7 @@ func (system) Lookup(ctx context.Context, name string) ([]netip.Addr, error) {
 }
 
 func (system) Address() netip.Addr {
-	ip, card := NetworkCard()
+	ip, card := LANAddress()
 	if card == nil {
 		ip, _ = bestAddress(netip.Addr.Is6, "[2001:db8::1]:9")
 	}
@@ -45,11 +45,11 @@ func (system) Has(ip netip.Addr) bool {
 // use their addresses.
 var virtual = regexp.MustCompile(`(?i)^(tun|tap|utun|wg|ppp|zt|br-|docker|veth|virbr|vmnet|vbox|lxc|cni|podman|bridge1)|vethernet|virtual|vmware|vpn|tailscale|zerotier|wireguard|nordlynx|proton`)
 
-// NetworkCard returns the IPv4 address that teammates in the same network can use, and its interface. It prefers the
+// LANAddress returns the IPv4 address that teammates in the same network can use, and its interface. It prefers the
 // interface of the default route, unless that is a VPN. Without a network, it returns loopback and nil.
-func NetworkCard() (netip.Addr, *net.Interface) { return bestAddress(netip.Addr.Is4, "198.51.100.1:9") }
+func LANAddress() (netip.Addr, *net.Interface) { return bestAddress(netip.Addr.Is4, "198.51.100.1:9") }
 
-// bestAddress is NetworkCard for one version of IP. faraway is an address of that version outside the local network.
+// bestAddress is LANAddress for one version of IP. faraway is an address of that version outside the local network.
 func bestAddress(isOfVersion func(netip.Addr) bool, faraway string) (netip.Addr, *net.Interface) {
 	best, card, maxPoints := netip.AddrFrom4([4]byte{127, 0, 0, 1}), (*net.Interface)(nil), 0
 	var defaultRoute netip.Addr

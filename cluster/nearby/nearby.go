@@ -65,7 +65,7 @@ func (n *Network) Find(ctx context.Context) []string {
 
 // Lookup returns the URLs of the members of a token's team that answer within a second. It announces nothing.
 func Lookup(ctx context.Context, token identity.Token) []string {
-	_, card := machine.NetworkCard()
+	_, card := machine.LANAddress()
 	if card == nil {
 		return nil
 	}
@@ -119,7 +119,7 @@ func (n *Network) tags() (tags []string) {
 
 // Announce starts the mDNS server, or restarts it if the machine's address has changed. It reports whether one runs.
 func (n *Network) Announce() bool {
-	ip, card := machine.NetworkCard()
+	ip, card := machine.LANAddress()
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.server != nil && ip == n.ip {

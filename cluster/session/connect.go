@@ -34,8 +34,8 @@ func (m *Manager) Join(ctx context.Context, url string, with Credential) (identi
 	return m.dial(ctx, url, s)
 }
 
-// Meet starts a session with whichever teammate is at url.
-func (m *Manager) Meet(ctx context.Context, url string) (identity.ID, error) {
+// DialURL starts a session with whichever teammate is at url.
+func (m *Manager) DialURL(ctx context.Context, url string) (identity.ID, error) {
 	id, _, err := m.dial(ctx, url, &session{dialled: true})
 	return id, err
 }
@@ -102,7 +102,7 @@ func (m *Manager) connect(peer identity.ID) error {
 	var hasTCP atomic.Bool
 	ctx := httptrace.WithClientTrace(m.ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { hasTCP.Store(true) }})
 	direct := make(chan error, 1)
-	go func() { direct <- m.Call(ctx, peer) }()
+	go func() { direct <- m.DialDirect(ctx, peer) }()
 	// Count ticks instead of time. A busy machine drops ticks, and so waits longer before it tries a relay.
 	ticker := time.NewTicker(100 * time.Millisecond)
 	defer ticker.Stop()
@@ -122,8 +122,8 @@ func (m *Manager) connect(peer identity.ID) error {
 	return <-direct
 }
 
-// Call dials a node directly, trying each of its URLs. The new session replaces a relayed one.
-func (m *Manager) Call(ctx context.Context, peer identity.ID) error {
+// DialDirect dials a node directly, trying each of its URLs. The new session replaces a relayed one.
+func (m *Manager) DialDirect(ctx context.Context, peer identity.ID) error {
 	err := errors.New("it has no URL, and no member can relay to it")
 	for _, url := range m.config.URLs(peer) {
 		var met identity.ID

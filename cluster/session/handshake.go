@@ -210,7 +210,7 @@ func (m *Manager) secure(ctx context.Context, raw net.Conn, s *session) (*tls.Co
 
 // verify checks the peer's certificate, and stores its content in s.
 func (m *Manager) verify(s *session, theirs *x509.Certificate) error {
-	peer, process, err := identity.OfCertificate(theirs, s.token)
+	peer, process, err := identity.VerifyCertificate(theirs, s.token)
 	isUnexpected := s.peer != "" && s.peer != peer
 	switch {
 	case err != nil && isUnexpected:

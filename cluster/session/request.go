@@ -91,8 +91,8 @@ func (m *Manager) Tell(peer identity.ID, topic string, body []byte) {
 
 type toldKey struct{}
 
-// IsTold reports whether a Handler's context belongs to a message that was sent with Tell.
-func IsTold(ctx context.Context) bool { return ctx.Value(toldKey{}) != nil }
+// IsOneWay reports whether a Handler's context belongs to a message that was sent with Tell.
+func IsOneWay(ctx context.Context) bool { return ctx.Value(toldKey{}) != nil }
 
 // rpcStream is a stream on which both sides ask and answer, any number of questions at a time.
 type rpcStream struct {

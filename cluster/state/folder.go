@@ -241,8 +241,8 @@ func (f *Folder) Upgrade() error { return f.needFormat(3) }
 // Protect makes releases before 0.4.0 refuse the folder. They would ignore --here and --members-only.
 func (f *Folder) Protect() error { return f.needFormat(PrivacyFormat) }
 
-// ProtectPictures makes releases before 0.5.0 refuse the folder. They would give labelled pictures to members.
-func (f *Folder) ProtectPictures() error { return f.needFormat(5) }
+// ProtectImages makes releases before 0.5.0 refuse the folder. They would give labelled pictures to members.
+func (f *Folder) ProtectImages() error { return f.needFormat(5) }
 
 // ProtectTest makes releases before 0.7.0 refuse the folder. They would not know which rows belong to the hidden test.
 func (f *Folder) ProtectTest() error { return f.needFormat(7) }

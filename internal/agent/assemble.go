@@ -61,7 +61,7 @@ func (h *Host) openDraft(ctx context.Context, config node.Config, model spec, pa
 		return draft{}, terminal.WithCode(terminal.ExitUsage, err)
 	}
 	mayHaveBeenHere := config.Here || model.given.Has(settings.Here) || h.isChild
-	config.WasHere = resume.WasHere(model.last, config.Folder, mayHaveBeenHere) // before Protect changes the format
+	config.WasHere = resume.WasLocalOnly(model.last, config.Folder, mayHaveBeenHere) // before Protect changes the format
 	if config.Here || config.MembersOnly {
 		if err := config.Folder.Protect(); err != nil {
 			return draft{}, err
@@ -126,7 +126,7 @@ func (d *draft) groups(minRows int) (set *centroids.Set) {
 	case d.parent.rows != nil:
 		set = d.groupsOfParent(card.Columns, minRows)
 	case d.Table != nil:
-		set = centroids.Of(d.Table, minRows, card)
+		set = centroids.FromDataset(d.Table, minRows, card)
 	}
 	if set != nil && len(card.RareCategories(minRows)) > len(byRows.RareCategories(minRows)) {
 		set.Columns = set.ColumnsOf(card) // the model's own card lists more categories than the centroids have
@@ -170,7 +170,7 @@ func (d *draft) groupsOfParent(all []ml.Column, minRows int) *centroids.Set {
 		}
 		return values
 	}
-	set := centroids.OfRows(columns, len(rows), row, minRows, persons)
+	set := centroids.FromRows(columns, len(rows), row, minRows, persons)
 	if set != nil && len(kept) < len(all) {
 		set.Columns = set.ColumnsOf(ml.Card{Columns: columns})
 	}

@@ -90,7 +90,7 @@ func (h *runner) change(ctx context.Context, c change) error {
 		h.asked = ""
 	}
 	next, err := h.prepare(ctx, c)
-	if question, ok := errors.AsType[*hiddentest.Question](err); ok {
+	if question, ok := errors.AsType[*hiddentest.ConfirmationError](err); ok {
 		h.asked = question.Code
 		return api.NewProblem(http.StatusConflict, question.Text+" Do you want that?")
 	}

@@ -248,12 +248,12 @@ func TestTheOldLinkDownloadsNoTableWhileAJoinIsPending(t *testing.T) {
 		ana.Stop()
 		cy.Stop()
 		ana.serve(table, "--model=tree", "--hand-out", "--join", next.String())
-		if _, err := hiddentest.Take(t.Context(), bo.Program.Machine, old); err == nil {
+		if _, err := hiddentest.FetchHandOut(t.Context(), bo.Program.Machine, old); err == nil {
 			t.Error("the old team got the table")
 		}
 		cy.serve()
 		time.Sleep(time.Minute)
-		if _, err := hiddentest.Take(t.Context(), cy.Program.Machine, ana.link()); err != nil {
+		if _, err := hiddentest.FetchHandOut(t.Context(), cy.Program.Machine, ana.link()); err != nil {
 			t.Errorf("the new team gets no table: %v", err)
 		}
 	})

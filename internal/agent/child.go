@@ -90,7 +90,7 @@ func (h *Host) serveChild(ctx context.Context, c Command, given node.Config) err
 	c.Change.Typed = n.parent.arguments(c.Change.Typed)
 	n.parent.person = c.Change.Typed.Person
 	last := resume.CancelJoin(folder, settings.ReadLast(folder.Path("")), c.Change)
-	c.Change.Related = []settings.Settings{last.Namesake(given.StateRoot, given.Name)}
+	c.Change.Related = []settings.Settings{last.RestrictionsByName(given.StateRoot, given.Name)}
 	if isSecond := given.Name != "" && folder.Name() != given.Name; isSecond && len(given.Join) == 0 {
 		const text = "%s still runs in another kernel or terminal, so this is another node, %s. " +
 			"To keep your team, stop the first one, and share again"
@@ -195,7 +195,7 @@ func (n *notebook) record(p *plan, _ ml.Card) settings.Record {
 	r := p.Record
 	if !p.Last.WasServed() {
 		r.Task = settings.Task{}
-		r.Name = p.config.DisplayName // see Last.Namesake
+		r.Name = p.config.DisplayName // see Last.RestrictionsByName
 	}
 	return r
 }
@@ -222,7 +222,7 @@ func (n *notebook) announce(ctx context.Context) error {
 	team := n.node.Members(ctx)
 	kept := p.Kept.Merge(p.Inherited)
 	started := childStarted{
-		Page:       n.node.PageLink(),
+		Page:       n.node.WebUILink(),
 		Name:       n.node.Name(),
 		Notes:      n.startNotes(team),
 		RareLabels: privacy.RareLabels(p.config.Table, p.config.MinRows),
@@ -243,7 +243,7 @@ func (n *notebook) announce(ctx context.Context) error {
 		started.NotLent = p.config.NotLent.Error()
 		started.ByPolicy = p.config.Policy.CheckModel() != nil
 	} else if p.config.LentFile != nil {
-		started.InCopy = p.config.InCopy()
+		started.InCopy = p.config.LentFileDisclosure()
 	}
 	return json.NewEncoder(terminal.Data(os.Stdout)).Encode(started)
 }

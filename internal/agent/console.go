@@ -32,7 +32,7 @@ func (h *console) complete(p *plan, out *Host) {
 	}
 	p.Record.Name = p.config.ShownName()
 	p.config.DisplayName = p.Record.Name // pin the name, so that rolling back to this plan also undoes a rename
-	p.config.RestartCommand = h.selected.Again(p.Record.Name)
+	p.config.RestartCommand = h.selected.RestartCommand(p.Record.Name)
 	h.selected.WarnOfUndropped(out.Terminal, p.Decision, p.config.Model.Card())
 	out.showWhatLeaves(p.config)
 }
@@ -77,7 +77,7 @@ func (h *console) announce(context.Context) error {
 	isFirst := h.screen == nil
 	h.screen = s.begin()
 	if isFirst && h.OpenPage != nil {
-		h.OpenPage(n.PageLink())
+		h.OpenPage(n.WebUILink())
 	}
 	return nil
 }

@@ -25,7 +25,7 @@ func (h *Host) Export(ctx context.Context, c settings.Change, defaultName string
 	var none settings.Last
 	c.Related = none.OthersWithTable(given, h.savedNodes())
 	if root, err := h.Machine.Folder("nodes"); err == nil {
-		c.Related = append(c.Related, none.Namesake(root, cmp.Or(given.Name, defaultName)))
+		c.Related = append(c.Related, none.RestrictionsByName(root, cmp.Or(given.Name, defaultName)))
 	}
 	decided := resume.Decide(nil, &none, c)
 	if !decided.Inherited.IsEmpty() {
@@ -51,7 +51,7 @@ func (h *Host) Export(ctx context.Context, c settings.Change, defaultName string
 	if note := privacy.RareLabels(config.Table, config.MinRows); note != "" {
 		h.Terminal.Say("Note: %s", note)
 	}
-	h.Terminal.Say("%s", config.InCopy())
+	h.Terminal.Say("%s", config.LentFileDisclosure())
 	return config.Export(identity.Generate())
 }
 

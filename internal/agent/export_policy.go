@@ -14,7 +14,7 @@ import (
 
 // applyExportPolicy sets d.Policy, and makes the copy that the settings ask for (d.LentFile). Every copy of the user's
 // model is made here, for the terminal, the web UI and notebooks alike. If the policy refuses it, d.NotLent says why.
-// The error is a *hiddentest.Question if the node must not start before the user has answered.
+// The error is a *hiddentest.ConfirmationError if the node must not start before the user has answered.
 func (h *Host) applyExportPolicy(ctx context.Context, d *draft, wanted spec, past history) (err error) {
 	request := h.exportRequest(d, wanted, past)
 	if d.Policy, err = export.NewPolicy(ctx, request); err != nil {

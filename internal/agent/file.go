@@ -31,7 +31,7 @@ func (h *Host) StartFile(ctx context.Context, path string) (link string, stop fu
 		os.RemoveAll(root)
 		return "", nil, err
 	}
-	return n.PageLink(), func() {
+	return n.WebUILink(), func() {
 		n.Close()
 		os.RemoveAll(root)
 	}, nil

@@ -54,7 +54,7 @@ func (h *Host) awaitOffer(ctx context.Context, config node.Config, model spec, t
 		return link, offer
 	}
 	if takesTable && len(config.Join) == 0 { // the table may have changed while this node was off
-		return ask(settings.TeacherLinks(config.Folder.Path("")))
+		return ask(settings.OrganiserLinks(config.Folder.Path("")))
 	}
 	if link, offer := ask(config.Join); link != nil {
 		return link, offer
@@ -79,7 +79,7 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *spec) 
 	staysInTeam := link == nil || link.Token == nil || *link.Token == token
 	if !c.Takes {
 		if staysInTeam {
-			model.TeamLabels = model.last.TeamLabels()
+			model.TeamLabels = model.last.TeamTargets()
 		}
 		if offer.Target != "" {
 			model.TeamLabels = slices.Insert(model.TeamLabels, 0, offer.Target)
@@ -91,7 +91,7 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *spec) 
 	}
 	// Reuse the table downloaded earlier if the team is the same. A new token need not mean a new team, since removing a
 	// member changes it. So also reuse the table if the team predicts the same column, and offers no table now.
-	if old := hiddentest.Taken(dir); old != nil && (staysInTeam || old.Target == offer.Target && offer.Digest == "") {
+	if old := hiddentest.LoadHandOut(dir); old != nil && (staysInTeam || old.Target == offer.Target && offer.Digest == "") {
 		c.Taken, old.KeeperName = old, organiserName(old.Offer, offer, config.Folder)
 	}
 	// A student's node keeps its table as long as the member who handed it out (the organiser) is in the team. It switches to
@@ -100,7 +100,7 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *spec) 
 	keepsTable := c.Taken != nil && offer.Keeper != c.Taken.Keeper && !isChosen && teammateName(c.Taken.Keeper, config.Folder) != ""
 	if offer.Digest != "" && !keepsTable && (c.Taken == nil || c.Taken.Digest != offer.Digest) {
 		fmt.Fprintf(h.Terminal.Err, "Downloading the table of %s ...\n", terminal.Clean(offer.KeeperName)) // terminal only, not the web page
-		if t, err := hiddentest.Take(ctx, h.Machine, *link); err == nil {
+		if t, err := hiddentest.FetchHandOut(ctx, h.Machine, *link); err == nil {
 			if edits := t.EditsSince(c.Taken); edits != "" {
 				h.Terminal.Say("Note: %s has changed the table: %s", t.KeeperName, edits)
 			}

@@ -48,7 +48,7 @@ func (h *Host) readHistory(folder *state.Folder, model spec) (past history, err 
 }
 
 // openModelAndTest opens a node's model and, with --hand-out or --test, its hidden test. Set joins if the node is in a team
-// or about to join one. If the user must first confirm a change to the competition, the error is a *hiddentest.Question.
+// or about to join one. If the user must first confirm a change to the competition, the error is a *hiddentest.ConfirmationError.
 func (h *Host) openModelAndTest(ctx context.Context, d draft, model spec, past history, joins bool) (_ draft, err error) {
 	if model.NewContest && !model.HandOut && model.Test == "" {
 		return d, terminal.UsageError("a new competition needs a test set. %w", advice.AddTest)
@@ -186,16 +186,16 @@ func (h *Host) changeContest(old hiddentest.State, testSettings hiddentest.Setti
 		return hiddentest.Config{}, err
 	}
 	// A test file replaces the hidden rows, so these could be handed out. A command line does not stop to ask: they stay back.
-	if question := outcome.Impact.Question(); question != nil && model.Test != "" && !model.hasDialog() && !isAgreed(question, model.Yes) {
+	if question := outcome.Impact.Confirmation(); question != nil && model.Test != "" && !model.hasDialog() && !isAgreed(question, model.Yes) {
 		testSettings.KeepsHidden = true
 		if outcome, err = hiddentest.Change(old, testSettings); err != nil {
 			return hiddentest.Config{}, err
 		}
-		if n := outcome.Impact.StillHidden; n > 0 && outcome.Impact.Question() == nil {
+		if n := outcome.Impact.StillHidden; n > 0 && outcome.Impact.Confirmation() == nil {
 			h.Terminal.Say("Note: the %s of your earlier hidden test are still withheld. To hand them out, add --yes %s", ml.CountRows(n), question.Code)
 		}
 	}
-	if question := outcome.Impact.Question(); question != nil {
+	if question := outcome.Impact.Confirmation(); question != nil {
 		if !isAgreed(question, model.Yes) {
 			return hiddentest.Config{}, question
 		}
@@ -210,7 +210,7 @@ func (h *Host) changeContest(old hiddentest.State, testSettings hiddentest.Setti
 }
 
 // isAgreed reports whether the value of --yes confirms the question.
-func isAgreed(q *hiddentest.Question, yes string) bool {
+func isAgreed(q *hiddentest.ConfirmationError, yes string) bool {
 	return q.Accepts(yes) || yes == settings.YesToAll
 }
 

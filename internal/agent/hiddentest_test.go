@@ -25,7 +25,7 @@ import (
 // handsOut returns what a student gets.
 func (p *person) handsOut() string {
 	p.Helper()
-	t, err := hiddentest.Take(p.Context(), p.Browser.Machine, p.link())
+	t, err := hiddentest.FetchHandOut(p.Context(), p.Browser.Machine, p.link())
 	p.check(err)
 	return string(t.CSV)
 }
@@ -169,7 +169,7 @@ func testFailedOrUnconfirmedChangeHandsOutNoNewData(t *simulation.T) {
 	var asking sync.WaitGroup
 	ask := func() {
 		asking.Go(func() {
-			if table, err := hiddentest.Take(t.Context(), ana.Browser.Machine, class); err == nil {
+			if table, err := hiddentest.FetchHandOut(t.Context(), ana.Browser.Machine, class); err == nil {
 				got <- string(table.CSV)
 			}
 		})

@@ -27,7 +27,7 @@ func (h *Host) openMailed(ctx context.Context, d *draft, wanted spec) error {
 		absolute, _ := filepath.Abs(path) // fails only without a working directory
 		d.MailedFiles = append(d.MailedFiles, absolute)
 		d.Mailed = append(d.Mailed, file.Members...)
-		if err := lend.CheckRoom(d.Mailed); err != nil {
+		if err := lend.CheckMailedLimits(d.Mailed); err != nil {
 			return fmt.Errorf("%w. Omit %s", err, filepath.Base(path))
 		}
 		if note := file.Note(); note != "" {

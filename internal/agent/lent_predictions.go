@@ -67,7 +67,7 @@ func (h *Host) predictRows(ctx context.Context, d *draft, rows int, id string, n
 			h.note(d, fmt.Sprintf("%s is missing or repeated in %d of the lent rows. They are matched only by their feature values", d.RowIDs.Column, unusable))
 		}
 	}
-	w.AddMeans(ctx, d.groups(d.MinRows))
+	w.AddCentroids(ctx, d.groups(d.MinRows))
 	return w.File()
 }
 

@@ -83,9 +83,9 @@ func (p fromParent) table(card ml.Card, drop []string) (*dataset.Dataset, error)
 	if len(p.answers) != len(p.rows) {
 		return nil, fmt.Errorf("there are %d rows, but %d target values", len(p.rows), len(p.answers))
 	}
-	o := dataset.Options{Label: cmp.Or(card.Target, "the answer"), As: dataset.AsLabels, Drop: drop, Layout: tablefile.Layout{Clean: true}}
+	o := dataset.Options{Label: cmp.Or(card.Target, "the answer"), As: dataset.Classification, Drop: drop, Layout: tablefile.Layout{Clean: true}}
 	if card.Number != nil {
-		o.As = dataset.AsNumber
+		o.As = dataset.Regression
 	}
 	lines := [][]string{append(ml.Names(card.Columns), o.Label)}
 	for i, row := range p.rows {

@@ -36,7 +36,7 @@ func (h *Host) Preview(ctx context.Context, c settings.Change) (sheet api.Sheet,
 		if err != nil {
 			return sheet, err
 		}
-		if sheet = file.Sheet(); file.IsCopy() {
+		if sheet = file.Report(); file.IsCopy() {
 			return sheet, refuseSettings(typed, file.Name)
 		}
 	}
@@ -73,7 +73,7 @@ func (h *Host) Preview(ctx context.Context, c settings.Change) (sheet api.Sheet,
 	if wanted.HandOut {
 		facts.File = filepath.Base(wanted.Data) // name the user's file, not the training split made from it for students
 	}
-	ofNode := facts.Sheet()
+	ofNode := facts.Report()
 	if isSaved {
 		if more := last.Effective.SharesBeyond(typed); !more.IsEmpty() {
 			const text = "Warning: this report covers only the flags that you typed. Your node would also start with the saved%s, and share more."

@@ -37,7 +37,7 @@ func TestHereFlagIsInferredFromOldStateFolder(t *testing.T) {
 				text = strings.Replace(text, "CONFIG", folder.Path("c.yaml"), 1)
 				err = errors.Join(err, folder.Write(file, []byte(text)))
 			}
-			if got := resume.WasHere(settings.ReadLast(folder.Path("")), folder, false); err != nil || got != c.want {
+			if got := resume.WasLocalOnly(settings.ReadLast(folder.Path("")), folder, false); err != nil || got != c.want {
 				t.Errorf("got %t, %v", got, err)
 			}
 		})

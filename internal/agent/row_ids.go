@@ -21,7 +21,7 @@ func (h *Host) addRowIDs(d *draft, wanted spec) error {
 	switch {
 	case column == "":
 		return nil
-	case card.IsPictures():
+	case card.IsImageModel():
 		return terminal.UsageError("images have no id column: omit --id")
 	}
 	dropped := privacy.DroppedFeatures([]ml.Column{{Name: column}}, wanted.Drop, nil)

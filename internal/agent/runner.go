@@ -34,7 +34,7 @@ type runner struct {
 	plan    *plan // the plan of the running node
 	node    *node.Node
 	notices *event.Reader // from the start of the node, for its screen
-	asked   string        // the hidden-test change that the web UI last asked the user to confirm (a hiddentest.Question.Code)
+	asked   string        // the hidden-test change that the web UI last asked the user to confirm (a hiddentest.ConfirmationError.Code)
 
 	changing sync.Mutex
 	changes  chan change

@@ -137,7 +137,7 @@ func (s *screen) show(ctx context.Context) {
 	if !isFirst {
 		s.showStatus()
 	}
-	if news := s.newWorth(s.Worth()); news != nil && s.before != nil {
+	if news := s.newWorth(s.EnsembleGain()); news != nil && s.before != nil {
 		s.Terminal.Println()
 		for _, line := range news {
 			s.Terminal.Println(plain.Line(line))
@@ -180,7 +180,7 @@ func (s *screen) showStatus() {
 	} else if in && slices.ContainsFunc(s.pending, event.ChangesMembers) {
 		parts = append(parts, s.OnlineSummary())
 	}
-	if link := s.PageLink(); link != s.page {
+	if link := s.WebUILink(); link != s.page {
 		parts = append(parts, "Page: "+link)
 		s.page = link
 	}
@@ -220,7 +220,7 @@ func (s *screen) showInvitation(ctx context.Context) {
 		if strings.HasPrefix(link, "http://127.") {
 			who = "To join from another terminal of this machine, paste this:"
 		}
-		s.Terminal.ShowLine(who, describe.LineToPaste(team.Invitation))
+		s.Terminal.ShowLine(who, describe.JoinCommand(team.Invitation))
 		if hint := ownAppHint(team); hint != "" {
 			s.Terminal.Println(hint)
 		}

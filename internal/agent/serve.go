@@ -115,7 +115,7 @@ func (h *Host) showWhatLeaves(config node.Config) {
 			what = "predictions"
 		}
 		h.Terminal.Say("Note: your teammates get a copy of your %s. They may keep it, whatever you do later. %s", what, advice.StopLending)
-		h.Terminal.Say("%s", config.InCopy())
+		h.Terminal.Say("%s", config.LentFileDisclosure())
 	case couldLend && cluster.HasMembers(config.Folder) && firstTime(config.Folder, "lending-told"):
 		h.Terminal.Say("Note: while your node is offline, it votes only if you lend its model. %s", advice.Lend)
 	}

@@ -108,10 +108,10 @@ func TestFullSubmissionHistoryKeepsBest(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		_, ana := lesson(t)
 		ana.markedTry()
-		for depth := range hiddentest.MaxTries {
+		for depth := range hiddentest.MaxSubmissions {
 			ana.train(fmt.Sprintf(`{"model": "tree", "params": {"max_depth": "%d"}, "ignore": ["height"]}`, depth+1))
 		}
-		if all := ana.tries(); len(all) != hiddentest.MaxTries || !all[0].IsBest || all[1].Number != 3 {
+		if all := ana.tries(); len(all) != hiddentest.MaxSubmissions || !all[0].IsBest || all[1].Number != 3 {
 			t.Errorf("got %+v", all)
 		}
 		ana.Stop()

@@ -41,7 +41,7 @@ func testEnsembleScorePersistsAfterStudentsGoOffline(t *simulation.T, label stri
 	bo := newPerson(t, "bo").serve("--join", teacher.link().String(), "--model", "knn")
 	ana.eventually("GET /board", `"models":3`)
 	exact, hers := teacher.exactBoard(1), replyOf[api.Evaluation](ana, "GET /evaluate", "").Board
-	if hers.Together.Figure != ml.Digits(exact.Together.Figure, 2) || hers.Always.Figure != ml.Digits(exact.Always.Figure, 2) {
+	if hers.Together.Figure != ml.RoundSignificant(exact.Together.Figure, 2) || hers.Always.Figure != ml.RoundSignificant(exact.Always.Figure, 2) {
 		t.Errorf("ana reads %+v and %+v, want two digits of %+v and %+v", hers.Together, hers.Always, exact.Together, exact.Always)
 	}
 	teacher.has(teacher.send("GET /report", ""), "<td>ensemble</td><td>3 models</td><td>"+exact.Together.Text, `<td>baseline \(`+exact.Always.Name)

@@ -137,7 +137,7 @@ func inTask(p ml.Prediction, card ml.Card, task upstream.Options) answer {
 
 // unnamedClass returns the app's prediction as it is written, if that can be a class.
 func (a *App) unnamedClass(ctx context.Context, row ml.Row) answer {
-	reply, err := a.server.Answer(ctx, row)
+	reply, err := a.server.RawPrediction(ctx, row)
 	if err != nil {
 		return answer{err: err}
 	}

@@ -22,13 +22,13 @@ func (a *App) findOtherClass(ctx context.Context, p *Poll, given input.Rows, ans
 		}
 		a.classless = server
 	}
-	isOther := func(reply contract.Answer) bool {
+	isOther := func(reply contract.RawPrediction) bool {
 		if classes := p.Task.Labels; len(classes) == 1 && reply.Label == "0" { // that may be the index of any class
 			return classes[0] != "0"
 		}
 		return reply.Label != "" && contract.LabelIndex(p.Task.Labels, reply.Label) < 0
 	}
-	for _, reply := range wholeNumbers(a.classless.TestAnswers()) {
+	for _, reply := range wholeNumbers(a.classless.ProbePredictions()) {
 		if isOther(reply) {
 			return reply.Label
 		}
@@ -38,7 +38,7 @@ func (a *App) findOtherClass(ctx context.Context, p *Poll, given input.Rows, ans
 			continue
 		}
 		a.checked[failed.err.Error()] = true
-		if reply, err := a.classless.Answer(ctx, a.arrange(p, a.classless, given)[i]); err == nil && isOther(reply) {
+		if reply, err := a.classless.RawPrediction(ctx, a.arrange(p, a.classless, given)[i]); err == nil && isOther(reply) {
 			return reply.Label
 		}
 	}
@@ -46,7 +46,7 @@ func (a *App) findOtherClass(ctx context.Context, p *Poll, given input.Rows, ans
 }
 
 // wholeNumbers returns the replies such as 2 or 2.0. Any other may be a valid sentence or probability, as 0.0 is beside 0.3.
-func wholeNumbers(replies []contract.Answer) (whole []contract.Answer) {
+func wholeNumbers(replies []contract.RawPrediction) (whole []contract.RawPrediction) {
 	for _, reply := range replies {
 		reply.Label = strings.TrimSuffix(reply.Label, ".0")
 		if _, err := strconv.Atoi(reply.Label); err == nil {

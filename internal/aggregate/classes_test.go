@@ -14,9 +14,9 @@ func TestOnlyWholeNumbersCanBeAnotherClass(t *testing.T) {
 		"unsure 2":    "2",
 		"0.0 0.3 1.0": "",
 	} {
-		var answers []contract.Answer
+		var answers []contract.RawPrediction
 		for label := range strings.FieldsSeq(replies) {
-			answers = append(answers, contract.Answer{Label: label})
+			answers = append(answers, contract.RawPrediction{Label: label})
 		}
 		var got []string
 		for _, answer := range wholeNumbers(answers) {

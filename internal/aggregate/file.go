@@ -30,7 +30,7 @@ type File struct {
 	Progress func(part float64)
 	OnResult func(Result)
 
-	scores     *metrics.Board // nil without a target
+	scores     *metrics.Accumulator // nil without a target
 	done, ties int
 }
 
@@ -42,7 +42,7 @@ func (p *Poll) OpenFile(path string, o dataset.Options) (*File, error) {
 	}
 	defer file.Close()
 	known := ml.Card{Target: p.Task.Target, Labels: p.Task.Labels, Number: p.Task.Number, Columns: p.Task.Columns}
-	if known.IsPictures() {
+	if known.IsImageModel() {
 		return nil, errors.New(`aggregate takes tables. For images, start a node with "caucus serve --upstream URL"`)
 	}
 	o.Layout.Names = ml.Names(known.Columns)
@@ -75,7 +75,7 @@ func (f *File) setTask(known ml.Card) {
 	f.Task.Columns = ml.AsStored(card.Columns)
 	f.Task.Labels = card.Labels
 	f.Task.Number = card.Number
-	f.guessesClasses = !known.Predicts() && card.Labels != nil && f.Task.Reply.Values == ""
+	f.guessesClasses = !known.HasTarget() && card.Labels != nil && f.Task.Reply.Values == ""
 	f.completeIris(known)
 	f.sortsTies = !f.hasTask()
 }
@@ -92,7 +92,7 @@ func (f *File) completeIris(known ml.Card) {
 	isFlower := len(flower) == len(iris.Columns)
 	species := ml.Card{Columns: card.Columns, Labels: card.Labels}.Canonical()
 	hasSpecies := species.Target != ""
-	mayHaveSpecies := isFlower && (known.Labels != nil || !card.Predicts())
+	mayHaveSpecies := isFlower && (known.Labels != nil || !card.HasTarget())
 	if !hasSpecies && !mayHaveSpecies {
 		return
 	}
@@ -105,7 +105,7 @@ func (f *File) completeIris(known ml.Card) {
 	case len(f.Unnamed) == len(iris.Columns):
 		f.Task.Columns = iris.Columns
 	}
-	if known.Predicts() {
+	if known.HasTarget() {
 		return
 	}
 	f.guessesClasses = false
@@ -122,7 +122,7 @@ func (f *File) completeIris(known ml.Card) {
 // Predict replies to a chunk of the table as a node would.
 func (f *File) Predict(ctx context.Context, chunk api.Table) (reply api.ScoredTable, _ error) {
 	card := f.Outline.Card
-	if !card.Predicts() {
+	if !card.HasTarget() {
 		card.Number = &ml.NumberCard{} // the reader wants a task, but needs it only for a target
 	}
 	rows, err := input.OpenTable(card, chunk)
@@ -146,7 +146,7 @@ func (f *File) Predict(ctx context.Context, chunk api.Table) (reply api.ScoredTa
 		}
 		for i, r := range f.Ask(ctx, part.Rows) {
 			f.add(r, f.truth(part, i))
-			w.Write(append(table.SpellAll(nil, part.Cells[i]), f.cells(r, rows.DecimalComma())...))
+			w.Write(append(table.AppendFormatted(nil, part.Cells[i]), f.cells(r, rows.DecimalComma())...))
 		}
 		f.Progress(min(1, float64(f.done)/float64(f.Outline.Rows)))
 		if ctx.Err() != nil || f.hasFailedWith(errNoTask) || f.hasFailedWith(errOtherClass) {
@@ -167,7 +167,7 @@ func (f *File) truth(part *input.Chunk, row int) string {
 	if part.Truth[row] == "" || f.scores == nil {
 		return ""
 	}
-	for _, text := range []string{part.Truth[row], table.Spell(part.Cells[row][part.Find(f.Outline.Target)])} {
+	for _, text := range []string{part.Truth[row], table.FormatRaw(part.Cells[row][part.Find(f.Outline.Target)])} {
 		if i := contract.LabelIndex(f.Task.Labels, text); i >= 0 {
 			return f.Classes()[i]
 		}

@@ -7,7 +7,7 @@ import (
 	"caucus/node/scoring/metrics"
 )
 
-func newScores(p *Poll) *metrics.Board {
+func newScores(p *Poll) *metrics.Accumulator {
 	var names []string
 	for _, app := range p.Apps {
 		names = append(names, app.Name)

@@ -74,7 +74,7 @@ With a model file or a packed team as MODEL, no running node is needed.`,
 				if err := checkOptions(ctx, c, o); err != nil {
 					return api.Consensus{}, err
 				}
-				row, err := withPicture(ctx, c, row, args)
+				row, err := withImage(ctx, c, row, args)
 				if err != nil {
 					return api.Consensus{}, err
 				}
@@ -222,7 +222,7 @@ func predictCommand(a *asker) *cobra.Command {
 				if stdoutIsTerminal() {
 					card, _ = c.Card(ctx) // ignore the error: the card only supplies the target's name
 				}
-				row, err := withPicture(ctx, c, row, args)
+				row, err := withImage(ctx, c, row, args)
 				if err != nil {
 					return api.Prediction{}, err
 				}

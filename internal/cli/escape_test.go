@@ -35,7 +35,7 @@ func must[T any](value T, err error) T {
 func startNode(t *testing.T, name string, table *dataset.Dataset, join ...identity.Link) *node.Node {
 	model := must(train.New(t.Context(), table, train.Options{Kind: "tree"}))
 	n := must(node.Start(t.Context(), node.Config{
-		Name: name, Model: model, Table: table, Groups: centroids.Of(table, 0, model.Card()), Join: join,
+		Name: name, Model: model, Table: table, Groups: centroids.FromDataset(table, 0, model.Card()), Join: join,
 		Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler),
 	}))
 	t.Cleanup(func() { n.Close() })

@@ -116,7 +116,7 @@ func saveReport(e api.Evaluation, columns report.Columns, path string, inputs ..
 	if errors.Is(err, report.ErrNothing) {
 		say("Note: nothing was evaluated, so %s was not written", path)
 		return nil
-	} else if errors.Is(err, report.ErrNoBoard) {
+	} else if errors.Is(err, report.ErrNoLeaderboard) {
 		return terminal.WithCode(terminal.ExitUsage, err)
 	}
 	if err == nil && ending == ".csv" {

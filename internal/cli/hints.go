@@ -32,7 +32,7 @@ func hintsCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			question, _ := describe.ExampleQuestion(card.Card)
+			question, _ := describe.ExampleCommand(card.Card)
 			showLine("Predict:", question+describe.NodeFlag(c.URL))
 			showLine("Evaluate the models:", programName()+" evaluate"+describe.NodeFlag(c.URL))
 			showLine("Watch joins, votes and gossip:", programName()+" monitor"+describe.NodeFlag(c.URL))
@@ -50,7 +50,7 @@ func showTeamHints(team api.Members, name string) {
 	if team.JoinProblem != "" || len(team.Members) == 0 { // until the node has joined, its link would lead to a separate team
 		return
 	}
-	showLine("Teammates paste this to join:", describe.LineToPaste(team.Invitation))
+	showLine("Teammates paste this to join:", describe.JoinCommand(team.Invitation))
 	fmt.Println("They can add --name NAME to choose their name.")
 	if line := caucus.InstallLine(); line != "" {
 		showLine("They need Caucus first:", line)

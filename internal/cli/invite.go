@@ -31,7 +31,7 @@ func inviteCommand(a *asker) *cobra.Command {
 				return printPassword(a, page)
 			}
 			return ask(cmd, a, getMembers, func(m api.Members) {
-				if fmt.Println(describe.LineToPaste(m.Invitation)); m.InvitationNote != "" {
+				if fmt.Println(describe.JoinCommand(m.Invitation)); m.InvitationNote != "" {
 					say("Note: %s", m.InvitationNote)
 				}
 				showOmittedDrops(cmd.Context(), a)

@@ -67,7 +67,7 @@ weight, but never raise it.`,
 				}
 				return deleteLabels(cmd, a, all)
 			}
-			if data.file == "" && answer == "" && len(args) == 1 && (isTableFile(args[0]) || batch.HasPictures(args[0])) {
+			if data.file == "" && answer == "" && len(args) == 1 && (isTableFile(args[0]) || batch.HasImages(args[0])) {
 				data.file = args[0]
 			}
 			if (data.file == "") == (answer == "") {
@@ -102,7 +102,7 @@ func (a *labelledFile) add(ctx context.Context, c *api.Client) (api.Labels, erro
 func addRow(ctx context.Context, c *api.Client, args []string, answer string) (api.Labels, error) {
 	row, err := readRow(args)
 	if err == nil {
-		row, err = withPicture(ctx, c, row, args)
+		row, err = withImage(ctx, c, row, args)
 	}
 	if err != nil {
 		return api.Labels{}, err

@@ -89,7 +89,7 @@ func inspect(ctx context.Context, m loader.Spec, o upstream.Options) (*upstream.
 	if err != nil {
 		return nil, upstream.Report{}, err
 	}
-	if !server.Card().Predicts() {
+	if !server.Card().HasTarget() {
 		server = server.WithNames(loader.DefaultTask(m))
 	}
 	return server, server.Inspect(ctx), ctx.Err()
@@ -107,7 +107,7 @@ func probe(ctx context.Context, m loader.Spec) error {
 		return err
 	}
 	proposals, toDo := report.Suggestions, ""
-	if server.Card().Predicts() && slices.ContainsFunc(proposals, func(p sniff.Suggestion) bool { return p.IsRival }) {
+	if server.Card().HasTarget() && slices.ContainsFunc(proposals, func(p sniff.Suggestion) bool { return p.IsRival }) {
 		return offerChoice(report, server.Card(), m.Settings)
 	}
 	if len(proposals) > 0 {
@@ -143,7 +143,7 @@ func conclude(server *upstream.Server, report upstream.Report, m loader.Spec, to
 		printReading(server, report)
 		thisHost.Loader().ShowGuesses(server, m)
 	}
-	if !server.Card().Predicts() {
+	if !server.Card().HasTarget() {
 		return errors.New("the task is unknown. " + nameTheTask)
 	}
 	if addBetterOrders(&m.Settings, server) {

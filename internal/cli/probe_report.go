@@ -126,7 +126,7 @@ func printReading(server *upstream.Server, r upstream.Report) {
 	card, prediction := server.Card(), r.Answer.Label
 	if card.Number != nil {
 		prediction = ml.Number(r.Vote.Number).String()
-	} else if card.Predicts() {
+	} else if card.HasTarget() {
 		prediction = card.Labels[r.Vote.Label]
 	}
 	if r.Vote.Probabilities != nil {

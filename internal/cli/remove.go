@@ -45,7 +45,7 @@ and whether to keep the members that are offline. If the team has an administrat
 }
 
 func showRemoved(r api.Removed) {
-	fmt.Printf("%s is removed. The team has a new join link:\n\n  %s\n", clean(r.Name), describe.LineToPaste(r.Invitation))
+	fmt.Printf("%s is removed. The team has a new join link:\n\n  %s\n", clean(r.Name), describe.JoinCommand(r.Invitation))
 	if r.Note != "" {
 		fmt.Printf("\n%s To do so, start your node without it in --with.\n", clean(r.Note))
 	}

@@ -30,7 +30,7 @@ func isTableFile(arg string) bool {
 
 // namesInput reports whether the only argument of consensus is a path, readable or not, rather than a row.
 func (a *asker) namesInput(ctx context.Context, arg string, saves bool) bool {
-	if arg == batch.Stdin || isTableFile(arg) || batch.HasPictures(arg) {
+	if arg == batch.Stdin || isTableFile(arg) || batch.HasImages(arg) {
 		return true
 	}
 	if images.HasExtension(arg) {
@@ -52,7 +52,7 @@ func (a *asker) namesInput(ctx context.Context, arg string, saves bool) bool {
 	}
 	card, err := c.Card(ctx)
 	switch {
-	case err != nil, card.IsPictures():
+	case err != nil, card.IsImageModel():
 		return false
 	case isNamed: // sales/year=2024, but not km/h=50
 		return ml.FindName(ml.Names(slices.Concat(card.Columns, card.Others)), name) < 0 && state.Exists(filepath.Dir(name))
@@ -101,7 +101,7 @@ func (a *asker) readRow(ctx context.Context, args []string) (api.Features, error
 		ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 		defer cancel()
 		if card, err := c.Card(ctx); err == nil && len(card.Columns) > 0 {
-			command, _ := describe.ExampleQuestion(card.Card)
+			command, _ := describe.ExampleCommand(card.Card)
 			example := strings.TrimPrefix(command, programName()+" consensus ")
 			return api.Features{}, usageError("no input row. Add one, such as: %s", clean(example))
 		}
@@ -109,8 +109,8 @@ func (a *asker) readRow(ctx context.Context, args []string) (api.Features, error
 	return readRow(nil)
 }
 
-// withPicture returns the row that was typed, or the image that it names if the team predicts from images.
-func withPicture(ctx context.Context, c *api.Client, row api.Features, args []string) (api.Features, error) {
+// withImage returns the row that was typed, or the image that it names if the team predicts from images.
+func withImage(ctx context.Context, c *api.Client, row api.Features, args []string) (api.Features, error) {
 	if len(args) != 1 || !images.HasExtension(args[0]) && !state.Exists(args[0]) {
 		return row, nil
 	}
@@ -118,9 +118,9 @@ func withPicture(ctx context.Context, c *api.Client, row api.Features, args []st
 	switch {
 	case err != nil:
 		return row, err
-	case !card.IsPictures() && len(card.Columns) > 1 && state.Exists(args[0]) && images.HasExtension(args[0]):
-		return row, batch.ErrNoPictures
-	case !card.IsPictures():
+	case !card.IsImageModel() && len(card.Columns) > 1 && state.Exists(args[0]) && images.HasExtension(args[0]):
+		return row, batch.ErrImagesUnsupported
+	case !card.IsImageModel():
 		return row, nil
 	}
 	cell, err := images.Cell(ctx, args[0], c.IsLocal)

@@ -39,7 +39,7 @@ This needs no node. A node that joins without its own table downloads it automat
 			if link == nil {
 				return cmp.Or(err, usageError("the arguments contain no join link"))
 			}
-			t, err := hiddentest.Take(cmd.Context(), thisHost.Machine, *link)
+			t, err := hiddentest.FetchHandOut(cmd.Context(), thisHost.Machine, *link)
 			if err == nil && plain {
 				err = makePlain(t, child)
 			}

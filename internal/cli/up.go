@@ -49,7 +49,7 @@ If --data is a folder, each file in it gets its own node. The built-in folder
 			return thisHost.Up(cmd.Context(), demo, func(n *node.Node, count int) error {
 				err := showExample(cmd.Context(), n, count)
 				if err == nil && !noBrowser && hasBrowser() {
-					openBrowser(n.PageLink())
+					openBrowser(n.WebUILink())
 				}
 				return err
 			})
@@ -75,7 +75,7 @@ func showExample(ctx context.Context, n *node.Node, nodes int) error {
 		}
 	}
 	team := n.Members(ctx)
-	command, args := describe.ExampleQuestion(n.Card())
+	command, args := describe.ExampleCommand(n.Card())
 	row, err := readRow(args)
 	if err != nil {
 		return err

@@ -26,7 +26,7 @@ type Change struct {
 
 	// The caller finds these out, since that means reading tables.
 	OtherTask bool       // the node may predict something else afterwards
-	Related   []Settings // those of the user's other nodes with the same table or name; see OthersWithTable and Namesake
+	Related   []Settings // those of the user's other nodes with the same table or name; see OthersWithTable and RestrictionsByName
 }
 
 // Given returns all that the change states.

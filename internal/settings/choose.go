@@ -129,7 +129,7 @@ func (r Request) ChangesTask(l *Last) (certainly, perhaps bool) {
 	if len(after.Differences(l.Effective, KeysWith(definesTask)...)) == 0 {
 		return false, false
 	}
-	old, wanted := l.Task, r.TaskOf(after, l.TeamLabels())
+	old, wanted := l.Task, r.TaskOf(after, l.TeamTargets())
 	if old.Target == "" {
 		old = r.TaskOf(l.Effective, nil)
 	}
@@ -143,6 +143,6 @@ func (r Request) adoptsTeamTask(l *Last) bool {
 	team := l.TeamTasks()
 	mistaken := l.Effective.HasFlowers() || !slices.ContainsFunc(team, l.Task.is)
 	after := r.Given.Over(l.Effective)
-	mayFit := func(t Task) bool { return t.Target != "" && !t.differs(r.TaskOf(after, l.TeamLabels())) }
+	mayFit := func(t Task) bool { return t.Target != "" && !t.differs(r.TaskOf(after, l.TeamTargets())) }
 	return mistaken && !l.Labelled && !after.HasFlowers() && r.OtherTask(l) && slices.ContainsFunc(team, mayFit)
 }

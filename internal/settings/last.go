@@ -121,9 +121,9 @@ func (l *Last) OthersWithTable(given Settings, others []*Last) (found []Settings
 	return found
 }
 
-// Namesake returns the restrictions of the other nodes in root that have a name, as their folder or as teammates see it.
+// RestrictionsByName returns the restrictions of the other nodes in root that have a name, as their folder or as teammates see it.
 // They also hold for an export under that name, and for a second node that takes it.
-func (l *Last) Namesake(root, name string) Settings {
+func (l *Last) RestrictionsByName(root, name string) Settings {
 	hasOwnFolder := strings.EqualFold(name, l.Folder)
 	hasRun := l.Port != ""
 	if state.CheckName(name) != nil || hasOwnFolder && hasRun {
@@ -157,9 +157,9 @@ func (l *Last) readTeam(folder string) {
 	}
 }
 
-// TeacherLinks returns join links to the teammates who hand out a table (--hand-out), as saved in a state directory. It uses
+// OrganiserLinks returns join links to the teammates who hand out a table (--hand-out), as saved in a state directory. It uses
 // only URLs that the user has typed.
-func TeacherLinks(folder string) (links []identity.Link) {
+func OrganiserLinks(folder string) (links []identity.Link) {
 	var cards map[string]struct {
 		Card struct {
 			HandsOut string `json:"hands_out"`
@@ -177,9 +177,9 @@ func TeacherLinks(folder string) (links []identity.Link) {
 	return links
 }
 
-// TeamLabels returns the target columns of the node and its teammates at the last start, the most common first. This node's
+// TeamTargets returns the target columns of the node and its teammates at the last start, the most common first. This node's
 // target wins a tie. It returns nil if the node has no teammates.
-func (l *Last) TeamLabels() (labels []string) {
+func (l *Last) TeamTargets() (labels []string) {
 	uses := map[string]int{l.Task.Target: 1}
 	for _, task := range l.TeamTasks() {
 		uses[task.Target]++

@@ -48,7 +48,7 @@ type Options struct {
 	Params         map[string]float64 // hyperparameters by their scikit-learn names; missing ones get defaults
 	MaxNumbers     int                // Fit fails early if the model would store more numbers than this; 0 is no limit
 	NoClassWeights bool               // don't raise the probabilities of rare labels
-	Rows           int                // train on a sample of about this many rows; 0 is all. Ignored if the kind ReadsWords
+	Rows           int                // train on a sample of about this many rows; 0 is all. Ignored if the kind SupportsText
 	Validation     Data               // optional held-out rows; boosting stops early when their loss stops falling
 
 	Progress func(part float64) // optional; boosting calls it with the fraction done, from 0 to below 1
@@ -200,8 +200,8 @@ func Format(name string) int {
 	return k.format
 }
 
-// ReadsWords reports whether a kind learns from Data.Words.
-func ReadsWords(name string) bool {
+// SupportsText reports whether a kind learns from Data.Words.
+func SupportsText(name string) bool {
 	k, _ := find(name)
 	return k.words
 }

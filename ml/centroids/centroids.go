@@ -52,9 +52,9 @@ func (s *Set) sameGroups(other *Set) bool {
 	return same(s.Means, other.Means) || matchesOldRelease(s, other) || matchesOldRelease(other, s)
 }
 
-// Of returns the group into which a row was put. It returns -1 for the groups of another node, and for
+// ClusterOf returns the group into which a row was put. It returns -1 for the groups of another node, and for
 // rows that were skipped when a large table was subsampled.
-func (s *Set) Of(row int) int {
+func (s *Set) ClusterOf(row int) int {
 	if s != nil {
 		if group, ok := s.groupOf[row]; ok {
 			return group
@@ -94,8 +94,8 @@ type Mean struct {
 	Shares     []float64 // of each category; they sum to less than 1 if some rows have another
 }
 
-// OfColumn returns each group's mean of the named column, or nil if s, which may be nil, has none. card is as for ColumnsOf.
-func (s *Set) OfColumn(card ml.Card, name string) (means []Mean) {
+// ColumnMeans returns each group's mean of the named column, or nil if s, which may be nil, has none. card is as for ColumnsOf.
+func (s *Set) ColumnMeans(card ml.Card, name string) (means []Mean) {
 	if s == nil {
 		return nil
 	}
@@ -153,7 +153,7 @@ func (s *Set) Check(card ml.Card) error {
 		return err
 	}
 	width := len(features(columns, nil))
-	if len(s.Rows) != len(s.Means) || len(s.Means) > MaxGroups || len(s.Same) > ml.MaxColumns {
+	if len(s.Rows) != len(s.Means) || len(s.Means) > MaxClusters || len(s.Same) > ml.MaxColumns {
 		return errors.New("the centroids are inconsistent")
 	}
 	for i, means := range s.Means {

@@ -43,7 +43,7 @@ func TestCentroidsMatchPythonReference(t *testing.T) {
 			fmt.Fprintln(&csv, []string{"no", "yes"}[i%2])
 		}
 		table := read(t, csv.String(), dataset.Options{Label: "label"})
-		s := centroids.Of(table, 0, ml.Card{Columns: table.Columns})
+		s := centroids.FromDataset(table, 0, ml.Card{Columns: table.Columns})
 		if err := s.Check(ml.Card{Columns: table.Columns}); err != nil {
 			t.Error(err)
 		}
@@ -70,12 +70,12 @@ func TestCentroidsHaveMinimumSizeAndBoundedCount(t *testing.T) {
 	}
 	table := read(t, csv, dataset.Options{Label: "label"})
 	for _, least := range []int{0, 5, 50} {
-		s := centroids.Of(table, least, ml.Card{Columns: table.Columns})
+		s := centroids.FromDataset(table, least, ml.Card{Columns: table.Columns})
 		if slices.Min(s.Rows) < max(least, 5) || len(s.Rows) > 100 || len(s.Means[0]) != 3 { // a number and two words
 			t.Errorf("at least %d rows: %d groups, the smallest has %d rows, and %d means", least, len(s.Rows), slices.Min(s.Rows), len(s.Means[0]))
 		}
 	}
-	if s := centroids.Of(table, 1001, ml.Card{Columns: table.Columns}); s != nil {
+	if s := centroids.FromDataset(table, 1001, ml.Card{Columns: table.Columns}); s != nil {
 		t.Errorf("a group of 1,001 among 1,000 rows: %v", s)
 	}
 }
@@ -83,15 +83,15 @@ func TestCentroidsHaveMinimumSizeAndBoundedCount(t *testing.T) {
 func TestMeanRowIsTheCentroidOfARowsCluster(t *testing.T) {
 	csv := "colour,weight,label\n" + strings.Repeat("red,10,no\nblue,28,yes\nred,12,no\nblue,30,yes\n", 3)
 	table := read(t, csv, dataset.Options{})
-	s := centroids.Of(table, 0, ml.Card{Columns: table.Columns})
+	s := centroids.FromDataset(table, 0, ml.Card{Columns: table.Columns})
 	for i := range table.Len() {
-		if got, want := fmt.Sprint(s.MeanRow(table.Columns, s.Of(i))), []string{"[red 11]", "[blue 29]"}[i%2]; got != want {
+		if got, want := fmt.Sprint(s.MeanRow(table.Columns, s.ClusterOf(i))), []string{"[red 11]", "[blue 29]"}[i%2]; got != want {
 			t.Errorf("row %d is in a group around %s, want %s", i, got, want)
 		}
 	}
 	var sent centroids.Set
 	b, _ := json.Marshal(s)
-	if err := json.Unmarshal(b, &sent); err != nil || sent.Of(0) != -1 || s.Of(table.Len()) != -1 {
+	if err := json.Unmarshal(b, &sent); err != nil || sent.ClusterOf(0) != -1 || s.ClusterOf(table.Len()) != -1 {
 		t.Errorf("a group is known that must not be: %s, %v", b, err)
 	}
 }
@@ -110,13 +110,13 @@ func TestCentroidsMatchRedactedCardAndIdentifyTable(t *testing.T) {
 	csv := "colour,weight,label\n" + strings.Repeat("red,10.5,no\nblue,210.5,yes\n", 5) + "mauve,210.5,yes\n"
 	table := read(t, csv, dataset.Options{})
 	card := ml.Card{Columns: table.Columns}
-	s := centroids.Of(table, 0, card)
+	s := centroids.FromDataset(table, 0, card)
 	var sent centroids.Set
 	b, _ := json.Marshal(s)
 	if err := cmp.Or(json.Unmarshal(b, &sent), sent.Check(card.Redacted(0))); err != nil {
 		t.Fatal(err)
 	}
-	mean := sent.MeanRow(sent.ColumnsOf(card.Redacted(0)), s.Of(1))
+	mean := sent.MeanRow(sent.ColumnsOf(card.Redacted(0)), s.ClusterOf(1))
 	if weight, _ := mean[1].Number(); math.Abs(weight-210.5) > 0.11 || len(sent.Means[0]) != 3 {
 		t.Errorf("a member reads %v in %s", mean, b)
 	}
@@ -125,7 +125,7 @@ func TestCentroidsMatchRedactedCardAndIdentifyTable(t *testing.T) {
 		t.Errorf("%+v does not know its own table", s)
 	}
 	other := read(t, strings.Replace(csv, "mauve,210.5", "mauve,200", 1), dataset.Options{})
-	if s.SameTable(centroids.Of(other, 0, card)) {
+	if s.SameTable(centroids.FromDataset(other, 0, card)) {
 		t.Error("another table is taken for the same")
 	}
 }
@@ -146,11 +146,11 @@ func sparse(t *testing.T) *dataset.Dataset {
 func TestCentroidHidesMeanOfFewerThanFiveValues(t *testing.T) {
 	table := sparse(t)
 	card := ml.Card{Columns: table.Columns}
-	s, columns := centroids.Of(table, 0, card), card.Redacted(0).Columns
+	s, columns := centroids.FromDataset(table, 0, card), card.Redacted(0).Columns
 	filled := make([]int, len(s.Rows))
 	for i := range table.Len() {
 		if !table.Row(i)[1].IsUnknown() {
-			filled[s.Of(i)]++
+			filled[s.ClusterOf(i)]++
 		}
 	}
 	if !slices.Contains(filled, 1) {
@@ -166,7 +166,7 @@ func TestCentroidHidesMeanOfFewerThanFiveValues(t *testing.T) {
 func TestCentroidsOmitColumnWithRedactedRange(t *testing.T) {
 	table := sparse(t)
 	card := ml.Card{Columns: table.Columns}
-	for _, s := range []*centroids.Set{centroids.Of(table, 50, card), centroids.OfRows(table.Columns, table.Len(), table.Row, 50, nil)} {
+	for _, s := range []*centroids.Set{centroids.FromDataset(table, 50, card), centroids.FromRows(table.Columns, table.Len(), table.Row, 50, nil)} {
 		row := s.MeanRow(s.ColumnsOf(card), 0)
 		if err := s.Check(card.Redacted(50)); err != nil || len(s.Means[0]) != 1 || row[0].IsUnknown() || !row[1].IsUnknown() {
 			t.Errorf("%v, %v: %v", s.Means, row, err)
@@ -182,7 +182,7 @@ func TestCentroidsCountHiddenCategoryAsMostFrequent(t *testing.T) {
 			csv += fmt.Sprintf("%d.5,%s,%t\n", 20+i*13%61, map[bool]string{true: "yes", false: "no"}[i == patient], i%2 == 0)
 		}
 		table := read(t, csv, dataset.Options{})
-		return centroids.Of(table, 20, ml.Card{Columns: table.Columns}), table
+		return centroids.FromDataset(table, 20, ml.Card{Columns: table.Columns}), table
 	}
 	first, table := groupsWith(3)
 	for _, means := range first.Means {
@@ -216,10 +216,10 @@ func TestCentroidMinimumSizeCountsPersonsNotRows(t *testing.T) {
 		t.Fatal(err)
 	}
 	card := ml.Card{Columns: table.Columns}
-	s := centroids.Of(table, 5, card)
+	s := centroids.FromDataset(table, 5, card)
 	patients := make([][]int, len(s.Rows))
 	for i := range table.Len() {
-		patients[s.Of(i)] = slices.Compact(append(patients[s.Of(i)], i/10))
+		patients[s.ClusterOf(i)] = slices.Compact(append(patients[s.ClusterOf(i)], i/10))
 	}
 	if len(patients) < 4 || slices.ContainsFunc(patients, func(group []int) bool { return len(group) < 5 }) {
 		t.Errorf("the groups have the patients %v", patients)
@@ -227,7 +227,7 @@ func TestCentroidMinimumSizeCountsPersonsNotRows(t *testing.T) {
 	if slices.ContainsFunc(s.Means, func(means []float64) bool { return means[2] != s.Means[0][2] }) {
 		t.Errorf("only four patients have a lab value, but the means differ in it: %v", s.Means)
 	}
-	if s := centroids.Of(table, 41, card); s != nil {
+	if s := centroids.FromDataset(table, 41, card); s != nil {
 		t.Errorf("40 patients form groups of 41: %v", s.Rows)
 	}
 }

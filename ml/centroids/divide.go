@@ -13,8 +13,8 @@ import (
 	"caucus/ml/dataset"
 )
 
-// MaxGroups is the largest number of groups in a Set.
-const MaxGroups = 100
+// MaxClusters is the largest number of groups in a Set.
+const MaxClusters = 100
 
 const (
 	maxMeans    = 10_000 // limit on groups × features, about 60 KB of JSON
@@ -25,10 +25,10 @@ const (
 // without this check its value would be shared in Set.Same.
 var personal = regexp.MustCompile(`(?i)name|mail|phone|address|patient|birth|ticket|account|passport|number`)
 
-// Of clusters t's rows into groups of at least minRows, or returns nil if there are too few rows. card describes the model
+// FromDataset clusters t's rows into groups of at least minRows, or returns nil if there are too few rows. card describes the model
 // fitted on t. The result is meant to be sent with card.Redacted(minRows). The rows of one of t.Persons count once.
-func Of(t *dataset.Dataset, minRows int, card ml.Card) *Set {
-	s := OfRows(t.Columns, t.Len(), t.Row, minRows, t.Persons)
+func FromDataset(t *dataset.Dataset, minRows int, card ml.Card) *Set {
+	s := FromRows(t.Columns, t.Len(), t.Row, minRows, t.Persons)
 	if s == nil {
 		return nil
 	}
@@ -80,12 +80,12 @@ func sharedColumns(columns []ml.Column, minRows int) []ml.Column {
 	return list
 }
 
-// OfRows clusters n rows into groups of at least minRows. A category that is too rare to publish is counted as its column's
+// FromRows clusters n rows into groups of at least minRows. A category that is too rare to publish is counted as its column's
 // most common one. Otherwise a group with 97% "no", in a column whose only public category is "no", would reveal that
 // somebody in it has the rare value.
 //
 // persons is nil, or is equal for the rows of one person, which then count once.
-func OfRows(columns []ml.Column, n int, row func(int) ml.Row, minRows int, persons []int32) *Set {
+func FromRows(columns []ml.Column, n int, row func(int) ml.Row, minRows int, persons []int32) *Set {
 	least := minSize{count: max(minRows, MinRows), persons: persons}
 	plain, visible := divide(columns, n, row, minSize{count: least.count}), redacted(columns, least.count)
 	isPlain := least.persons == nil && !slices.ContainsFunc(visible, hidesCategories)
@@ -154,7 +154,7 @@ func divide(columns []ml.Column, n int, row func(int) ml.Row, least minSize) *Se
 		ranged[j].Filled = 0
 	}
 	ranged = redacted(ranged, minRows)
-	for _, group := range halve(rows, least, min(MaxGroups, maxMeans/len(rows[0].features))) {
+	for _, group := range halve(rows, least, min(MaxClusters, maxMeans/len(rows[0].features))) {
 		var cells []ml.Row
 		for _, p := range group {
 			s.groupOf[p.row], cells = len(s.Rows), append(cells, row(p.row))

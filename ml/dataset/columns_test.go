@@ -50,8 +50,8 @@ func TestARangeIndexIsAnIDButNoTrainingData(t *testing.T) {
 			t.Errorf("%+v: got %s and the ids %q, want %s", o, describe(d), d.IDs, want)
 		}
 	}
-	if d := open(index, dataset.Options{Label: "ticket"}); d.Answer(0) != "500" {
-		t.Errorf("as the target, it begins with %s", d.Answer(0))
+	if d := open(index, dataset.Options{Label: "ticket"}); d.TargetText(0) != "500" {
+		t.Errorf("as the target, it begins with %s", d.TargetText(0))
 	}
 }
 

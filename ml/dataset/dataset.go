@@ -97,7 +97,7 @@ func (t *Dataset) Keys() []uint64 {
 	}
 	hashes := make([]uint64, t.Len())
 	for i := range hashes {
-		hashes[i] = rowmatch.ValueHash(t.Row(i), t.Answer(i))
+		hashes[i] = rowmatch.ValueHash(t.Row(i), t.TargetText(i))
 	}
 	return rowmatch.ShuffleKeys(hashes)
 }

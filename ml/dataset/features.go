@@ -109,7 +109,7 @@ var numbersAndWords = regexp.MustCompile(`^\d+( ?\pL+\.?,? \d|[-/.]?\pL{3,}[-/.]
 func (f *file) whyUseless(c *table.Column, free bool) (why, example string) {
 	n, withoutTarget := known(c), f.Rows-c.Len()
 	switch {
-	case n <= c.Len()/100 && min(c.Known(), withoutTarget) > 10*(n+1):
+	case n <= c.Len()/100 && min(c.CountNonMissing(), withoutTarget) > 10*(n+1):
 		return "filled only in rows without a target; if a record has several rows, merge them into one", ""
 	case n <= c.Len()/100:
 		return "nearly empty", ""
@@ -234,9 +234,9 @@ func describe(c *table.Column, free bool) ml.Column {
 		}
 		return column
 	}
-	if column.Unknown, _ = c.Unknown(); column.Unknown != nil {
+	if column.Unknown, _ = c.MissingMarkers(); column.Unknown != nil {
 		column.Uses = map[string]int{}
-		for i, n := range c.UnknownUses() {
+		for i, n := range c.MissingMarkerCounts() {
 			column.Uses[column.Unknown[i]] = n
 		}
 	}
@@ -263,7 +263,7 @@ func describe(c *table.Column, free bool) ml.Column {
 
 // categories returns the most frequent categories in descending order, their row counts, and how many were omitted.
 func categories(c *table.Column) (texts []string, rows map[string]int, more int) {
-	uses := c.Uses()
+	uses := c.CategoryCounts()
 	indexes := make([]int, 0, len(uses))
 	for i, n := range uses {
 		if n > 0 {

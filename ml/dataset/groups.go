@@ -100,7 +100,7 @@ func (f *file) persons(t *Dataset, answers *table.Column, originals []int32) (_ 
 			if namesPerson {
 				t.guessedColumn = c.Name
 				t.hasVisits = hasVisits(c)
-				t.setKnownPersons(first, func(row int) string { return t.PersonID(table.Spell(c.Cell(row))) })
+				t.setKnownPersons(first, func(row int) string { return t.PersonID(table.FormatRaw(c.Cell(row))) })
 			} else {
 				f.note("A centroid may describe a single %s. If that is a person, state it (--person).", c.Name)
 			}

@@ -18,21 +18,21 @@ import (
 	"caucus/ml/tablefile"
 )
 
-// openPictures reads a folder with one subfolder per label, or a table whose only feature is the file name of an image.
+// openImages reads a folder with one subfolder per label, or a table whose only feature is the file name of an image.
 // For any other file it returns nil.
-func openPictures(path string, info os.FileInfo, o Options) (*Dataset, error) {
+func openImages(path string, info os.FileInfo, o Options) (*Dataset, error) {
 	if images.IsFolder(path) {
 		files, notes, err := images.Labelled(path, images.Train)
 		if err != nil {
 			return nil, err
 		}
-		return fromPictures(files, notes, o)
+		return fromImages(files, notes, o)
 	}
-	if !mayListPictures(path, info) {
+	if !mayListImages(path, info) {
 		return nil, nil
 	}
 	isFeature := func(name string) bool { return ml.FindName(o.Drop, name) < 0 && !IDName.MatchString(name) }
-	files, _ := images.Listed(path, o.Label, isFeature) // ignore the error: Open reports it when it reads the file as a table
+	files, _ := images.ReadFileList(path, o.Label, isFeature) // ignore the error: Open reports it when it reads the file as a table
 	if !slices.ContainsFunc(files, func(f images.File) bool { return f.Label != "" }) {
 		return nil, nil
 	}
@@ -43,7 +43,7 @@ func openPictures(path string, info os.FileInfo, o Options) (*Dataset, error) {
 			notes = append(notes, fmt.Sprintf("Cross-validation does not group images by %s. For a new one, the model may be much worse.", name))
 		}
 	}
-	return fromPictures(files, notes, o)
+	return fromImages(files, notes, o)
 }
 
 var needsQuotes = regexp.MustCompile(`[^\pL\pN,.-]+`)
@@ -61,12 +61,12 @@ func (t *Dataset) noteImageColumn(path string) {
 	t.Advice = append(t.Advice, fix)
 }
 
-func mayListPictures(path string, info os.FileInfo) bool {
+func mayListImages(path string, info os.FileInfo) bool {
 	return images.IsFile(info) && strings.HasSuffix(strings.ToLower(path), ".csv")
 }
 
-// fromPictures builds a dataset with one row per readable image. The features are the image's embedding.
-func fromPictures(files []images.File, notes []string, o Options) (*Dataset, error) {
+// fromImages builds a dataset with one row per readable image. The features are the image's embedding.
+func fromImages(files []images.File, notes []string, o Options) (*Dataset, error) {
 	if o.Person != "" && !slices.Contains(o.Optional, o.Person) {
 		return nil, errors.New("images cannot be grouped by person (--person= clears the setting)")
 	}
@@ -74,7 +74,7 @@ func fromPictures(files []images.File, notes []string, o Options) (*Dataset, err
 	notes = append(notes, unlabelled...)
 	pictures, leftOut := images.Each(files, o.Layout.Progress, images.Read)
 	f := &file{Table: &tablefile.Table{Notes: append(notes, leftOut...)}, options: o}
-	t := &Dataset{Target: ml.PictureTarget, Columns: images.EmbeddingColumns()}
+	t := &Dataset{Target: ml.ImageTarget, Columns: images.EmbeddingColumns()}
 	t.Columns[0].Averaged = true
 	var answers []string
 	for i, p := range pictures {
@@ -84,7 +84,7 @@ func fromPictures(files []images.File, notes []string, o Options) (*Dataset, err
 	}
 	t.Labels = ml.SortLabels(slices.Clone(answers))
 	switch {
-	case o.As == AsNumber:
+	case o.As == Regression:
 		return nil, fmt.Errorf("images support only classification. %w", advice.DetectTask)
 	case answers == nil:
 		return nil, withNotes(errors.New("no image can be read"), f.Notes)
@@ -126,7 +126,7 @@ func (f *file) nearCopies(t *Dataset, pictures []*images.Descriptor) []int32 {
 	units, copies := make([]int32, t.Len()), 0
 	var fewScenes []string
 	for y, some := range byLabel {
-		scenes, sizes := images.Scenes(some, atOnce), make([]int, len(some))
+		scenes, sizes := images.GroupNearDuplicates(some, atOnce), make([]int, len(some))
 		for _, first := range scenes {
 			sizes[first]++
 		}

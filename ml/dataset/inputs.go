@@ -54,7 +54,7 @@ func impliedType(c *table.Column, categories []string) ml.Type {
 	isString := func(cell string) bool {
 		cell = strings.TrimSpace(cell)
 		isNumber := strings.TrimLeft(cell, "0123456789.,eE+-%") == "" && !strings.HasSuffix(cell, "+")
-		return table.IsCode(cell) || !isNumber && !table.IsUnknown(cell)
+		return table.IsCode(cell) || !isNumber && !table.IsMissingNumber(cell)
 	}
 	isFloat := func(x float64) bool { return x != math.Trunc(x) } // true for NaN: pandas has no missing integers
 	hasPoint := func(cell string) bool { return strings.Contains(cell, ".") }

@@ -38,11 +38,11 @@ func ReadOutline(r *tablefile.Reader, known ml.Card, o Options) (Outline, error)
 		}
 	}
 	outline.Target = ""
-	if target == nil || target.Known() == 0 {
+	if target == nil || target.CountNonMissing() == 0 {
 		return outline, nil
 	}
 	outline.Target = target.Name
-	if known.Predicts() {
+	if known.HasTarget() {
 		return outline, nil
 	}
 	t := &Dataset{Target: target.Name}
@@ -62,7 +62,7 @@ func (f *file) optionalTarget(known ml.Card) (*table.Column, error) {
 	}
 	names := f.names()
 	last := len(names) - 1
-	candidates := []int{ml.LabelColumn(names)}
+	candidates := []int{ml.GuessTargetColumn(names)}
 	lastAsClasses := ml.Card{Labels: slices.Collect(maps.Keys(f.Columns[last].Count(maxLabels)))}
 	if isIris := lastAsClasses.Canonical().Target != ""; isIris {
 		candidates = append(candidates, last)

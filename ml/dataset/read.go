@@ -15,7 +15,7 @@ import (
 // Options say how to read a table. The zero value is good for most files.
 type Options struct {
 	Label  string           // the column to predict; by default a sensible guess
-	As     string           // AsNumber or AsLabels, for a numeric target; by default, labels if it has few distinct values
+	As     string           // Regression or Classification, for a numeric target; by default, labels if it has few distinct values
 	Drop   []string         // columns to leave out
 	Ignore []string         // columns that the model does not use; unlike those in Drop, they still count for Dataset.Keys
 	ID     string           // the column that identifies rows; see Dataset.IDs
@@ -41,7 +41,7 @@ func Open(path string, o Options) (*Dataset, error) {
 		return nil, err
 	}
 	if tablefile.Parts(path) == nil && !o.IsForeign {
-		if t, err := openPictures(path, info, o); t != nil || err != nil {
+		if t, err := openImages(path, info, o); t != nil || err != nil {
 			return t, err
 		}
 	}
@@ -50,7 +50,7 @@ func Open(path string, o Options) (*Dataset, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	if mayListPictures(path, info) && !o.IsForeign {
+	if mayListImages(path, info) && !o.IsForeign {
 		t.noteImageColumn(path)
 	}
 	return t, nil

@@ -30,11 +30,11 @@ func (f *file) labelColumn() (*table.Column, error) {
 			return f.Columns[i], nil
 		}
 	}
-	if i := ml.LabelColumn(names); i >= 0 {
+	if i := ml.GuessTargetColumn(names); i >= 0 {
 		f.note("The target is %s. %s", names[i], advice.ChooseTarget)
 		return f.Columns[i], nil
 	}
-	full := slices.DeleteFunc(slices.Clone(f.Columns), func(c *table.Column) bool { return c.Known() < f.Rows/2 })
+	full := slices.DeleteFunc(slices.Clone(f.Columns), func(c *table.Column) bool { return c.CountNonMissing() < f.Rows/2 })
 	if len(full) == 0 {
 		return nil, errors.New("most cells are empty")
 	}
@@ -58,7 +58,7 @@ func (f *file) labelColumn() (*table.Column, error) {
 // isBookkeeping reports whether c looks like metadata added by the exporting program, such as _status or an id.
 func isBookkeeping(c *table.Column) bool {
 	isID := c.Unnamed || IDName.MatchString(c.Name) || rowName.MatchString(c.Name)
-	return strings.HasPrefix(c.Name, "_") || isFormState(c) || isID && len(c.Count(1000)) >= min(c.Known(), 1000)
+	return strings.HasPrefix(c.Name, "_") || isFormState(c) || isID && len(c.Count(1000)) >= min(c.CountNonMissing(), 1000)
 }
 
 // isFormState reports whether c is the status column that the survey tool REDCap adds to each form, with the values 0, 1
@@ -73,13 +73,13 @@ func isFormState(c *table.Column) bool {
 // predicted, it says why.
 func labelsOf(c *table.Column, as string) (uses map[string]int, why string) {
 	uses = c.Count(1000)
-	if _, words := c.Unknown(); len(uses) <= 50 && 10*words > c.Known() && 2*len(uses) < c.Known() {
+	if _, words := c.MissingMarkers(); len(uses) <= 50 && 10*words > c.CountNonMissing() && 2*len(uses) < c.CountNonMissing() {
 		return uses, "" // numbers mixed with words, such as the classes 1 to 30 and "other"
 	}
 	if !c.Form.Text { // in a numeric column, a marker such as "unknown" is not a label
-		maps.DeleteFunc(uses, func(label string, _ int) bool { return table.IsUnknown(label) })
+		maps.DeleteFunc(uses, func(label string, _ int) bool { return table.IsMissingNumber(label) })
 	}
-	fraction, amounts := false, len(uses) == c.Known() // amounts: all values are large and distinct
+	fraction, amounts := false, len(uses) == c.CountNonMissing() // amounts: all values are large and distinct
 	for label := range uses {
 		x, _ := c.Form.Number(label)
 		fraction, amounts = fraction || x != math.Trunc(x), amounts && x >= 1000
@@ -87,13 +87,13 @@ func labelsOf(c *table.Column, as string) (uses map[string]int, why string) {
 	switch n := len(uses); {
 	case n == 0:
 		return nil, "is empty"
-	case c.Form.Text && (n > maxLabels || n > c.Known()/2 && c.Known() > 10):
+	case c.Form.Text && (n > maxLabels || n > c.CountNonMissing()/2 && c.CountNonMissing() > 10):
 		return nil, "has too many distinct values for classification"
 	case c.Form.Date != "":
 		return nil, "holds dates. Convert them to numbers, such as the days until then"
 	case !c.Form.Text && (n > 50 || n > 10 && fraction):
 		return nil, manyNumbers
-	case !c.Form.Text && as != AsLabels && (n > 5 && amounts || n > 10 && n > c.Known()/2): // --as labels skips this, to match release 0.1.0
+	case !c.Form.Text && as != Classification && (n > 5 && amounts || n > 10 && n > c.CountNonMissing()/2): // --as labels skips this, to match release 0.1.0
 		return nil, manyNumbers
 	}
 	return uses, ""
@@ -106,9 +106,9 @@ const manyNumbers = "has too many distinct numbers for classification"
 func (f *file) readTarget(t *Dataset, c *table.Column) error {
 	uses, why := labelsOf(c, f.options.As)
 	switch as := f.options.As; {
-	case as != "" && as != AsNumber && as != AsLabels:
-		return fmt.Errorf("unknown task %q: choose %s (regression) or %s (classification)", as, AsNumber, AsLabels)
-	case as == AsNumber || as == "" && why == manyNumbers:
+	case as != "" && as != Regression && as != Classification:
+		return fmt.Errorf("unknown task %q: choose %s (regression) or %s (classification)", as, Regression, Classification)
+	case as == Regression || as == "" && why == manyNumbers:
 		return f.readNumbers(t, c)
 	case why == manyNumbers:
 		return fmt.Errorf("%s %s. Bin them, or use regression. %w", c.Name, why, advice.DetectTask)
@@ -182,8 +182,8 @@ func (f *file) keepRows(t *Dataset, c *table.Column, keep []bool) {
 
 // Values of Options.As: whether a numeric target means regression or classification.
 const (
-	AsNumber = "number"
-	AsLabels = "labels" // each distinct number is a class
+	Regression     = "number"
+	Classification = "labels" // each distinct number is a class
 )
 
 // readNumbers puts the numbers to predict into t, and leaves out rows without one.
@@ -215,8 +215,8 @@ func (t *Dataset) NumberCard() *ml.NumberCard {
 	return &ml.NumberCard{Min: sorted[0], Max: sorted[len(sorted)-1], Typical: sorted[len(sorted)/2], Form: t.form}
 }
 
-// Answer returns the target value of row i as text.
-func (t *Dataset) Answer(i int) string {
+// TargetText returns the target value of row i as text.
+func (t *Dataset) TargetText(i int) string {
 	if t.Numbers != nil {
 		return ml.Number(t.Numbers[i]).String()
 	}

@@ -69,7 +69,7 @@ const classesFile = "_classes.csv"
 func Labelled(folder string, split *regexp.Regexp) (files []File, notes []string, err error) {
 	root := labelRoot(folder, split)
 	if list := filepath.Join(root, classesFile); hasClasses(root) {
-		files, err = Listed(list, "", nil)
+		files, err = ReadFileList(list, "", nil)
 		files, notes = WithLabel(files)
 		return files, append([]string{"The labels are in " + list + "."}, notes...), cmp.Or(err, CheckInside(list, files))
 	}

@@ -94,7 +94,7 @@ func TestListedReadsImagePathsFromCSV(t *testing.T) {
 		{"gone.csv", "file,label\nb.jpg,pug\n", ""},
 	} {
 		write(t, c.name, c.table)
-		if files, err := Listed(c.name, "", isFeature); show(files) != c.want || err != nil {
+		if files, err := ReadFileList(c.name, "", isFeature); show(files) != c.want || err != nil {
 			t.Errorf("%q: got %s, %v; want %s", c.table, show(files), err, c.want)
 		}
 	}
@@ -105,11 +105,11 @@ func TestListedNeverReturnsNetworkPaths(t *testing.T) {
 	here, _ := os.Getwd()
 	for _, cell := range []string{"/" + here + "/a.jpg", ` \\host\share\a.jpg`, `/\host/share/a.jpg`, `\??\UNC\host\share\a.jpg`} {
 		write(t, "first.csv", "file,label\n"+cell+",pug\n")
-		if files, _ := Listed("first.csv", "", nil); files != nil {
+		if files, _ := ReadFileList("first.csv", "", nil); files != nil {
 			t.Errorf("%s: got %s", cell, show(files))
 		}
 		write(t, "second.csv", "file,label\n"+filepath.Join(here, "a.jpg")+",pug\n"+cell+",pug\n")
-		if files, _ := Listed("second.csv", "", nil); len(files) != 2 || strings.IndexAny(files[1].Path, `/\`) == 0 {
+		if files, _ := ReadFileList("second.csv", "", nil); len(files) != 2 || strings.IndexAny(files[1].Path, `/\`) == 0 {
 			t.Errorf("%s: got %s", cell, show(files))
 		}
 	}

@@ -85,19 +85,19 @@ func (l *list) oneHot() (labels []string, found int) {
 	return labels, found
 }
 
-// Listed reads a table of image file names, such as Kaggle's train.csv, and returns each row's image and label. If label
+// ReadFileList reads a table of image file names, such as Kaggle's train.csv, and returns each row's image and label. If label
 // is "", the labels come from one-hot columns, a column with a typical label name, or the last column.
 //
 // It returns nil for an ordinary table: one that names no images, or has a feature column besides the image and the
 // label. isFeature says which columns are features; if it is nil, none is.
-func Listed(path, label string, isFeature func(name string) bool) (files []File, err error) {
+func ReadFileList(path, label string, isFeature func(name string) bool) (files []File, err error) {
 	l, err := readList(path)
 	if l == nil {
 		return nil, err
 	}
 	answer := ml.FindName(l.names, label)
 	if label == "" {
-		if answer = ml.LabelColumn(l.names); answer < 0 {
+		if answer = ml.GuessTargetColumn(l.names); answer < 0 {
 			answer = len(l.names) - 1
 		}
 	}
@@ -128,7 +128,7 @@ func Columns(path, label string) (pictures string, others []string) {
 }
 
 var (
-	pictureFolder = regexp.MustCompile(`(?i)image|img|photo|picture|train|test|val`)
+	imageFolder = regexp.MustCompile(`(?i)image|img|photo|picture|train|test|val`)
 
 	// onNetwork matches the start of a network path, such as //host/share or \??\UNC\host. These must not be followed: even
 	// os.Stat on one makes Windows log in to that host.
@@ -138,13 +138,13 @@ var (
 // locate finds the cell of a row that names an image, with or without extension, and returns a function from such names to
 // paths. For test.csv it searches test/ first, because train/ may have the same file names.
 func locate(path string, cells []string) (column int, pathOf func(name string) string) {
-	folders, purpose := []string{filepath.Dir(path), ""}, strings.ToLower(pictureFolder.FindString(filepath.Base(path)))
+	folders, purpose := []string{filepath.Dir(path), ""}, strings.ToLower(imageFolder.FindString(filepath.Base(path)))
 	for _, name := range subfolders(folders[0]) {
 		folder, position := filepath.Join(filepath.Dir(path), name), len(folders)
 		if purpose != "" && strings.Contains(strings.ToLower(name), purpose) {
 			position = 0
 		}
-		if pictureFolder.MatchString(name) {
+		if imageFolder.MatchString(name) {
 			folders = slices.Insert(folders, position, folder, filepath.Join(folder, name)) // unzipping often creates train/train
 		}
 	}
@@ -190,7 +190,7 @@ func realPath(path string) string {
 
 // Names returns a CSV table with the path of each image and, if columns is 2, its label.
 func Names(files []File, columns int) string {
-	lines := [][]string{[]string{ml.PictureColumn().Name, ml.PictureTarget}[:columns]}
+	lines := [][]string{[]string{ml.ImageColumn().Name, ml.ImageTarget}[:columns]}
 	for _, file := range files {
 		if strings.IndexAny(file.Path, "=+-@") == 0 { // a spreadsheet would treat this path as a formula
 			file.Path = "./" + file.Path

@@ -57,11 +57,11 @@ type pair struct {
 	distance, ratio float64
 }
 
-// Scenes groups near-duplicates among images of one label: rotated, mirrored or shifted copies, or frames of one video. It
+// GroupNearDuplicates groups near-duplicates among images of one label: rotated, mirrored or shifted copies, or frames of one video. It
 // returns each image's group as the index of the group's first image. A set of more than leafSize images is split into
 // parts, and only images in the same part are compared. For its accuracy, see
 // docs/development/decisions/diagnostics.md.
-func Scenes(pictures []*Descriptor, leafSize int) []int {
+func GroupNearDuplicates(pictures []*Descriptor, leafSize int) []int {
 	const (
 		copyByEmbedding, copyByRings, stillClose = 0.35, 0.25, 0.8 // thresholds for pair.ratio
 		samePicture, nextFrame                   = 0.35, 0.65      // thresholds for the distance between embeddings

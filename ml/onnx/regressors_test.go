@@ -73,7 +73,7 @@ func TestMeasuredFillsCardFromTable(t *testing.T) {
 	for i := range 100 {
 		csv += fmt.Sprintf("%d,%d,%.1f\n", 1950+i%50, 60+i%80, 14.5+float64(i%2))
 	}
-	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "price", As: dataset.AsNumber})
+	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "price", As: dataset.Regression})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,7 +16,7 @@ import (
 type Rows interface {
 	Len() int
 	Row(i int) ml.Row
-	Answer(i int) string
+	TargetText(i int) string
 }
 
 // Training is the table that an Index searches.
@@ -190,7 +190,7 @@ func (x *Index) catalog(g grid) *Catalog {
 		equals := rest[:max(1, len(c.equalTo(rest[0].Hash)))]
 		if rest = rest[len(equals):]; len(equals) > 1 {
 			c.Chance += x.shareOfTwins(equals, func(int) string { return "" })
-			c.chanceWithAnswer += x.shareOfTwins(equals, x.table.Answer)
+			c.chanceWithAnswer += x.shareOfTwins(equals, x.table.TargetText)
 		}
 	}
 	x.last = c
@@ -260,7 +260,7 @@ func (g grid) differ(a, b Encoded) bool {
 // hasAnswer reports whether a table row has the given answer: a label in any spelling, or a number within 0.1%.
 func hasAnswer(t *Training, row int, answer string) bool {
 	if t.Numbers == nil {
-		return t.Answer(row) == answer || ml.MatchLabel(t.Labels, answer) == t.Y[row]
+		return t.TargetText(row) == answer || ml.MatchLabel(t.Labels, answer) == t.Y[row]
 	}
 	x, ok := ml.ReadNumber(answer)
 	return ok && math.Abs(x-t.Numbers[row]) <= math.Abs(x)/1000

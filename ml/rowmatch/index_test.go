@@ -13,9 +13,9 @@ import (
 // numbered is a table of so many rows, in which a row's target is its index.
 type numbered int
 
-func (n numbered) Len() int          { return int(n) }
-func (numbered) Row(int) ml.Row      { return nil }
-func (numbered) Answer(i int) string { return strconv.Itoa(i) }
+func (n numbered) Len() int              { return int(n) }
+func (numbered) Row(int) ml.Row          { return nil }
+func (numbered) TargetText(i int) string { return strconv.Itoa(i) }
 
 func TestFindToleratesMissingValuesButNotDifferentOnes(t *testing.T) {
 	row := func(numbers ...float64) rowmatch.Encoded { return rowmatch.Encoded{Numbers: numbers} }

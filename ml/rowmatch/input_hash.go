@@ -11,11 +11,11 @@ import (
 	"caucus/ml/table"
 )
 
-// QuestionHash hashes the values that a row has in the columns with the given indexes. Two people get the same hash for a
+// InputHash hashes the values that a row has in the columns with the given indexes. Two people get the same hash for a
 // row of a file, whether they read it with Caucus or with pandas. Reading the file as float32 changes the hash only for
 // numbers above 2^24. In a text column, an ambiguous date such as 01/02/2020 is hashed as text: a wrong guess of day and
 // month could give the hash of another row.
-func QuestionHash(row ml.Row, columns []ml.Column, indexes []int) [sha256.Size]byte {
+func InputHash(row ml.Row, columns []ml.Column, indexes []int) [sha256.Size]byte {
 	cells := make([]byte, 0, 256)
 	for _, j := range indexes {
 		cells = appendCell(cells, row.At(j), &columns[j])

@@ -45,7 +45,7 @@ func UniqueIDs(cells []string) (ids []string, unusable int) {
 	return ids, unusable
 }
 
-// IDHash hashes a result of NormalID. It never equals a QuestionHash, whose input starts with another byte.
+// IDHash hashes a result of NormalID. It never equals an InputHash, whose input starts with another byte.
 func IDHash(id string) [sha256.Size]byte { return sha256.Sum256([]byte("id " + id)) }
 
 // IDKey is the start of IDHash, as a number. Sorting by it is a shuffle that all members agree on.

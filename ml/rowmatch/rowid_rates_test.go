@@ -38,9 +38,9 @@ func TestIDRates(t *testing.T) {
 	}
 	r := rates{}
 	for _, path := range paths {
-		o := dataset.Options{Label: "answer", As: dataset.AsLabels}
+		o := dataset.Options{Label: "answer", As: dataset.Classification}
 		if strings.Contains(path, ".number.") {
-			o.As = dataset.AsNumber
+			o.As = dataset.Regression
 		}
 		d, err := dataset.Open(path, o)
 		if err != nil {

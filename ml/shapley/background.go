@@ -33,7 +33,7 @@ func (s Source) Background(row ml.Row, features []Feature, n int) []ml.Row {
 	clusters := s.clusters(n)
 	for _, f := range features {
 		given := row[f.Index]
-		centroids := s.Centroids.OfColumn(s.Card, f.Column.Name)
+		centroids := s.Centroids.ColumnMeans(s.Card, f.Column.Name)
 		spread := s.spreadWithin(&f.Column, centroids)
 		offsets := strata(random, n)
 		for i, u := range strata(random, n) {

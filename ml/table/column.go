@@ -35,8 +35,8 @@ func NewColumn(name string, hasTimestamps bool) *Column {
 	return &Column{Name: name, originals: originals{areTimestamps: hasTimestamps}}
 }
 
-// Known returns how many cells have a value.
-func (c *Column) Known() int { return c.evidence.known() }
+// CountNonMissing returns how many cells have a value.
+func (c *Column) CountNonMissing() int { return c.evidence.known() }
 
 // Len returns the number of rows.
 func (c *Column) Len() int { return max(len(c.Numbers), len(c.Texts)) }
@@ -55,17 +55,17 @@ func (c *Column) Odd() string {
 	return ""
 }
 
-// Unknown returns the words that stand for an unknown value in a column of numbers or dates, such as
+// MissingMarkers returns the words that stand for an unknown value in a column of numbers or dates, such as
 // Refused, and how many cells have them.
-func (c *Column) Unknown() (words []string, cells int) {
+func (c *Column) MissingMarkers() (words []string, cells int) {
 	if c.Form.Text {
 		return nil, 0
 	}
 	return c.evidence.words, c.evidence.withWords
 }
 
-// UnknownUses returns a cell count for each word, such as Refused, that c.Unknown returns.
-func (c *Column) UnknownUses() []int { return c.evidence.wordUses[:len(c.evidence.words)] }
+// MissingMarkerCounts returns a cell count for each word, such as Refused, that c.MissingMarkers returns.
+func (c *Column) MissingMarkerCounts() []int { return c.evidence.wordUses[:len(c.evidence.words)] }
 
 // Count returns how often each text occurs. It must be called before Read, and stops once it exceeds limit distinct cells.
 func (c *Column) Count(limit int) map[string]int {
@@ -182,7 +182,7 @@ func (c *Column) joinSpellings() {
 	if len(c.Words) > 10_000 { // too many distinct texts to be categories
 		return
 	}
-	uses := c.Uses()
+	uses := c.CategoryCounts()
 	groups := map[string][]int{} // indexes in c.Words, by Key
 	for i, word := range c.Words {
 		groups[Key(word)] = append(groups[Key(word)], i)
@@ -213,8 +213,8 @@ func (c *Column) joinSpellings() {
 	}
 }
 
-// Uses returns the number of rows for each distinct text, in the order of c.Words.
-func (c *Column) Uses() []int {
+// CategoryCounts returns the number of rows for each distinct text, in the order of c.Words.
+func (c *Column) CategoryCounts() []int {
 	uses := make([]int, 1+len(c.Words))
 	for _, index := range c.Texts {
 		uses[index]++

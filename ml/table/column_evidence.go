@@ -79,7 +79,7 @@ func (e *evidence) see(cell string) {
 		}
 		return
 	}
-	if IsUnknown(cell) {
+	if IsMissingNumber(cell) {
 		if IsMissing(cell) {
 			return
 		}

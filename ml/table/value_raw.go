@@ -3,25 +3,25 @@ package table
 import "math"
 
 // A raw value is a cell that is not parsed yet: a number if its file declares that type, and otherwise the cell's text.
-// It stands for the cell that Spell returns, but saves printing a number only to parse it again.
+// It stands for the cell that FormatRaw returns, but saves printing a number only to parse it again.
 
-// Spell returns a raw value as the cell of a text file.
-func Spell(raw Value) string {
+// FormatRaw returns a raw value as the cell of a text file.
+func FormatRaw(raw Value) string {
 	if raw.kind == number {
 		return Decimal(raw.number)
 	}
 	return raw.String()
 }
 
-// SpellAll appends the cells of a row of raw values.
-func SpellAll(cells []string, raw []Value) []string {
+// AppendFormatted appends the cells of a row of raw values.
+func AppendFormatted(cells []string, raw []Value) []string {
 	for _, v := range raw {
-		cells = append(cells, Spell(v))
+		cells = append(cells, FormatRaw(v))
 	}
 	return cells
 }
 
-// IsPlain reports whether a raw value needs no parsing in a column of plain numbers: Form{}.Cell(Spell(raw)) is raw.
+// IsPlain reports whether a raw value needs no parsing in a column of plain numbers: Form{}.Cell(FormatRaw(raw)) is raw.
 func IsPlain(raw Value) bool {
 	return raw.kind == unknown || raw.kind == number && !looksGrouped(raw.number)
 }

@@ -17,7 +17,7 @@ func TestARawNumberEqualsItsParsedCell(t *testing.T) {
 		if _, isAmbiguous := Parse(want).Text(); isAmbiguous {
 			want += "0"
 		}
-		if got := Spell(raw); got != want {
+		if got := FormatRaw(raw); got != want {
 			t.Errorf("%v is spelled %q, but row hashes need %q", x, got, want)
 		}
 		if parsed := (Form{}).Cell(want); IsPlain(raw) != (parsed == raw) {

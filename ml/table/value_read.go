@@ -35,7 +35,7 @@ func (f Form) Read(cell string) Value {
 			return Text(ISODate(Date(x), IsClock(f.Date)))
 		case ok:
 			return Number(x)
-		case IsUnknown(cell) && !IsInfinite(cell): // infinity stays a text, so that the user can be warned
+		case IsMissingNumber(cell) && !IsInfinite(cell): // infinity stays a text, so that the user can be warned
 			return Value{}
 		}
 	}
@@ -111,8 +111,8 @@ func IsMissing(s string) bool {
 	return inAnyColumn
 }
 
-// IsUnknown reports whether s marks a missing value in a numeric or date column, where "none" and "-" count too.
-func IsUnknown(s string) bool {
+// IsMissingNumber reports whether s marks a missing value in a numeric or date column, where "none" and "-" count too.
+func IsMissingNumber(s string) bool {
 	_, found := findMissingMarker(s)
 	return found || IsInfinite(s)
 }

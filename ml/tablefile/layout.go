@@ -291,7 +291,7 @@ func (t *Reader) fit(cells []string, line int) ([]string, error) {
 // a numeric column, the cells have shifted and an earlier one is missing.
 func (t *Reader) endsEarly(cells []string, line int) bool {
 	last := len(cells) - 1
-	if cell := strings.TrimSpace(cells[last]); last == 0 || last < len(t.columns) && t.columns[last].areNumbers() && !table.StartsWithNumber(cell) && !table.IsUnknown(cell) {
+	if cell := strings.TrimSpace(cells[last]); last == 0 || last < len(t.columns) && t.columns[last].areNumbers() && !table.StartsWithNumber(cell) && !table.IsMissingNumber(cell) {
 		return false
 	}
 	if !t.short {

@@ -199,7 +199,7 @@ func sampleColumns(rows []row, except []string) []columnSample {
 				columns[i].known++
 				columns[i].numbers++
 				columns[i].aNumber = cell
-			} else if !table.IsUnknown(cell) {
+			} else if !table.IsMissingNumber(cell) {
 				columns[i].known++
 				columns[i].words[cell]++
 			}
@@ -218,7 +218,7 @@ func areAboveNumbers(cells []string, columns []columnSample) bool {
 		if table.StartsWithNumber(cell) || columns[i].words[cell] > 0 {
 			return false
 		}
-		above = above || columns[i].areNumbers() && !table.IsUnknown(cell)
+		above = above || columns[i].areNumbers() && !table.IsMissingNumber(cell)
 	}
 	return above
 }
@@ -232,7 +232,7 @@ func isSurveySubheader(cells []string, columns []columnSample) bool {
 	unseen := 0
 	for i, cell := range cells {
 		switch c := columns[i]; {
-		case table.IsUnknown(cell) || c.words[strings.TrimSpace(cell)] > 0:
+		case table.IsMissingNumber(cell) || c.words[strings.TrimSpace(cell)] > 0:
 		case cell == "Response" || cell == "Open-Ended Response":
 			return true
 		case c.numbers == 0 && c.known > 10*len(c.words):
@@ -252,7 +252,7 @@ func areNames(names []string, columns []columnSample, numericRule func(names []s
 	for i, name := range names[:min(len(names), len(columns))] {
 		name = strings.TrimSpace(name)
 		switch c := columns[i]; {
-		case table.IsUnknown(name):
+		case table.IsMissingNumber(name):
 		case c.areNumbers() && table.IsDate(name) && !table.IsDate(c.aNumber):
 			return true
 		case table.StartsWithNumber(name):

@@ -12,7 +12,7 @@ type typedSource interface {
 	NextRaw() ([]table.Value, error)
 }
 
-// NextRaw is like Next, but returns raw values (see table.Spell), which the caller may keep.
+// NextRaw is like Next, but returns raw values (see table.FormatRaw), which the caller may keep.
 func (t *Reader) NextRaw() ([]table.Value, error) {
 	if source, ok := t.source.(typedSource); ok {
 		return source.NextRaw()
@@ -53,5 +53,5 @@ func (r *rawRows[Row]) NextRaw() ([]table.Value, error) {
 
 func (r *rawRows[Row]) next() row {
 	raw, err := r.NextRaw()
-	return row{cells: table.SpellAll(make([]string, 0, len(raw)), raw), err: err}
+	return row{cells: table.AppendFormatted(make([]string, 0, len(raw)), raw), err: err}
 }

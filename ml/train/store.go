@@ -55,7 +55,7 @@ func (m *Model) Format() int {
 	if m.card.NeedsFormat3() || m.card.Kind == Auto && len(m.card.Labels) != 1 {
 		format = 3
 	}
-	if m.card.IsPictures() { // older releases must refuse the file: they would ask for embedding values instead of an image
+	if m.card.IsImageModel() { // older releases must refuse the file: they would ask for embedding values instead of an image
 		format = 5
 	}
 	if len(m.card.Labels) != 1 { // a single-label model is a constant, whatever its kind

@@ -39,13 +39,13 @@ func fitClassifier(ctx context.Context, kind string, d algorithms.Data, o algori
 		return newWithWords(constantModel{len(d.Categories)}, nil), nil
 	}
 	m := newWithWords(nil, nil)
-	if d.Words != nil && !algorithms.ReadsWords(kind) {
+	if d.Words != nil && !algorithms.SupportsText(kind) {
 		m = newWithWords(nil, selectWords(splitAtMedian(d)))
 	}
 	d.X = m.extend(d.X, d.Words)
 	o.Validation.X = m.extend(o.Validation.X, o.Validation.Words)
 	d.Categories = append(slices.Clone(d.Categories), make([]int, len(m.Vocabulary))...)
-	if len(d.Categories) == 0 && !algorithms.ReadsWords(kind) {
+	if len(d.Categories) == 0 && !algorithms.SupportsText(kind) {
 		return nil, errors.New("no word in these texts separates the classes: add more rows")
 	}
 	var err error

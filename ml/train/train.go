@@ -198,7 +198,7 @@ func predictAll(ctx context.Context, c algorithms.Classifier, d algorithms.Data)
 // encode turns rows of a table into numbers.
 func encode(e *ml.Encoder, t *dataset.Dataset, rows []int) algorithms.Data {
 	d := algorithms.Data{Y: table.Pick(t.Y, rows), Numbers: table.Pick(t.Numbers, rows), Labels: len(t.Labels), Categories: e.Sizes()}
-	d.Units, d.IsEmbedding = table.Pick(t.Units, rows), ml.Card{Columns: t.Columns}.IsPictures()
+	d.Units, d.IsEmbedding = table.Pick(t.Units, rows), ml.Card{Columns: t.Columns}.IsImageModel()
 	hasWords := slices.ContainsFunc(t.Columns, ml.Column.IsFreeText)
 	d.X = make([][]float64, 0, len(rows))
 	row := make(ml.Row, len(t.Columns)) // reused: allocating one per row would need a third more memory

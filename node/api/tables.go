@@ -21,7 +21,7 @@ type Table struct {
 	Preview       bool         `json:"preview,omitempty" description:"also return the first and the least confident rows as JSON (since 0.10.0)"`
 	Options
 
-	// Header and Raw replace CSV, for a node with Card.ColumnarTable. Raw has raw values (see table.Spell), and needs
+	// Header and Raw replace CSV, for a node with Card.ColumnarTable. Raw has raw values (see table.FormatRaw), and needs
 	// Forms. The reply then has neither the input's columns nor Doubt.Why.
 	Header []string `json:"-"`
 	Raw    []ml.Row `json:"-"`
@@ -60,7 +60,7 @@ func (t Table) encodeRaw() (columnarBody, error) {
 func textColumn(raw []ml.Row, j int) columnar.Column {
 	cells := make([]any, len(raw))
 	for i, row := range raw {
-		cells[i] = table.Spell(row[j])
+		cells[i] = table.FormatRaw(row[j])
 	}
 	return columnar.Column{Cells: cells}
 }

@@ -96,7 +96,7 @@ func (r *Round) intervalNote() []string {
 	if len(r.Labels) > 0 || !r.hasUnknownError(0, r.count(0)) {
 		return nil
 	}
-	if r.Self.IsFitting() && !r.Learned.IsPacked {
+	if r.Self.IsCrossValidating() && !r.Learned.IsPacked {
 		return []string{"there is no prediction interval yet, since cross-validation is still running"}
 	}
 	const text = "there is no prediction interval, since the error has not been measured. " +

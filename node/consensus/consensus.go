@@ -129,7 +129,7 @@ func Ask(ctx context.Context, view *team.View, asked input.Rows, o Options) *Rou
 	}
 	limited, cancel := context.WithTimeout(ctx, r.timeout())
 	defer cancel()
-	arrivals, usual := make(chan *arrival, len(r.voters)), view.IsUsual(asked)
+	arrivals, usual := make(chan *arrival, len(r.voters)), view.NeedsNoConversion(asked)
 	for i, m := range view.Voters {
 		r.voters[i].Member = m
 		given := asked.Values
@@ -219,8 +219,8 @@ func (r *Round) answerer(m *team.Member) (_ *team.Member, whyNot string) {
 	}
 	if o.Here {
 		m, whyNot = r.LocalVoter(m)
-	} else if o.OutOfFold && m.AnsweredBy(nil).CanVote() {
-		m = m.AnsweredBy(nil)
+	} else if o.OutOfFold && m.VotingWith(nil).CanVote() {
+		m = m.VotingWith(nil)
 	}
 	if o.OutOfFold {
 		m = m.OutOfFold()

@@ -29,7 +29,7 @@ const (
 // rows, which works for every kind of model.
 func (r *Round) explain(ctx context.Context) {
 	c, row := r.Consensus, r.Rows.Values[0]
-	if r.Rows.ArePictures() {
+	if r.Rows.AreImages() {
 		c.Because = "Explanations need tabular data: an image has no features to vary one at a time."
 		return
 	}

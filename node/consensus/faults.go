@@ -67,5 +67,5 @@ func (r *Round) hasTargetWarning(voter int) bool {
 		return r.OwnValidation.TableDoubt != "" && r.options.For != api.ForMe
 	}
 	isAboutTarget := func(d api.Difference) bool { return d.Kind == api.InAnswer && slices.Contains(d.Members, m.Name) }
-	return !m.IsTrusted && (m.Doubt.Text != "" || slices.ContainsFunc(r.Findings(), isAboutTarget))
+	return !m.IsTrusted && (m.Mismatch.Text != "" || slices.ContainsFunc(r.Findings(), isAboutTarget))
 }

@@ -79,7 +79,7 @@ func decodeResult(payload []byte) (*result, error) {
 }
 
 // topicAnnouncement carries a result from the asker to each member, if one of the two has a release before 0.8.0.
-var topicAnnouncement = cluster.Topic{Name: "round", Question: cluster.One(api.SentAnswers), Answer: cluster.One(api.SentNothing)}
+var topicAnnouncement = cluster.Topic{Name: "round", Request: cluster.SingleItem(api.SentAnswers), Reply: cluster.SingleItem(api.SentNothing)}
 
 // An announcement is a result as releases before 0.8.0 send it.
 type announcement struct {

@@ -18,7 +18,7 @@ const maxNotes = 8
 
 // inputWarnings returns notes on likely mistakes in the rows to predict: a column or a value that no model expects.
 func inputWarnings(view *team.View, asked input.Rows) (notes []string) {
-	if asked.ArePictures() {
+	if asked.AreImages() {
 		return nil
 	}
 	var unused []string

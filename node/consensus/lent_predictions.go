@@ -28,7 +28,7 @@ func (r *Round) fallBackToLiveModel(m *team.Member, rows []ml.Row) (_ *team.Memb
 	if !ok {
 		return m, found
 	}
-	matched, canAskNode := m, !r.options.Here && m.AnsweredBy(nil).CanVote()
+	matched, canAskNode := m, !r.options.Here && m.VotingWith(nil).CanVote()
 	// An edited row keeps its id. So ids are not used for made-up variants, nor for a single row that the member can predict.
 	prefersLive := r.options.Live || !r.isBulk()
 	if !r.options.Internal && (!prefersLive || !canAskNode) {
@@ -37,7 +37,7 @@ func (r *Round) fallBackToLiveModel(m *team.Member, rows []ml.Row) (_ *team.Memb
 	answers := matched.Model.(team.LentPredictions)
 	found.byID, found.notLent = matched != m, answers.CountUnknown(rows)
 	if found.notLent > 0 && canAskNode {
-		return m.AnsweredBy(nil), lookup{}
+		return m.VotingWith(nil), lookup{}
 	}
 	if found.byID {
 		found.onlyByID = byCells.CountUnknown(rows) - found.notLent
@@ -53,7 +53,7 @@ func (r *Round) isBulk() bool { return r.Rows.IsBulk() && !r.options.Internal }
 // withoutLentPredictions returns the outcome for a member whose node cannot be asked, and whose stored predictions cover none of the
 // rows.
 func (r *Round) withoutLentPredictions(m *team.Member, found lookup) voter {
-	v := voter{Member: m.AnsweredBy(nil), outcome: api.Offline, reason: "its lent predictions cover only other rows", lookup: found}
+	v := voter{Member: m.VotingWith(nil), outcome: api.Offline, reason: "its lent predictions cover only other rows", lookup: found}
 	lacking := m.Lacking(r.Rows.Filled())
 	if i := slices.IndexFunc(lacking, m.Model.(team.LentPredictions).Needs); i >= 0 {
 		v.reason += fmt.Sprintf(", or matching them needs the column %.60s", m.Columns[lacking[i]].Name)

@@ -71,7 +71,7 @@ func listedCategories(voters []*team.Member, name string) (known []voterColumn, 
 			c.Hidden = 0
 		}
 		known = append(known, voterColumn{&c, m.IsServer()})
-		isRelied = isRelied || slices.Contains(m.Facts.Relied(), c.Name)
+		isRelied = isRelied || slices.Contains(m.Facts.ImportantFeatures(), c.Name)
 	}
 	return known, isRelied
 }

@@ -29,7 +29,7 @@ func (w *answerWriter) addToPreview(r *Round, row int, t tally, raw ml.Row) {
 	if !isFirst && !isLeastConfident {
 		return
 	}
-	shown.Cells = table.SpellAll(nil, raw)
+	shown.Cells = table.AppendFormatted(nil, raw)
 	if t.counted > 0 {
 		_, shown.Label = formatAnswer(r.Labels, t.Label, t.Number, t.Margin)
 		shown.Interval = r.intervalOf(t)

@@ -71,7 +71,7 @@ func NewRecent(c *cluster.Cluster, events *event.Stream) *Recent {
 func (r *Recent) Record(round *Round) {
 	round.publish(r.events)
 	if round.Away != nil || round.options.NotJoined {
-		r.cluster.Nudge() // look for the offline members, so that they can vote on the next request
+		r.cluster.RedialOnRequest() // look for the offline members, so that they can vote on the next request
 	}
 	var unshared *result
 	if round.Consensus != nil && !round.options.Unlisted {
@@ -139,7 +139,7 @@ func (r *Recent) Row(round string) (map[string]ml.Value, bool) {
 	defer r.mu.Unlock()
 	for _, asked := range r.rows {
 		if asked.round == round {
-			return asked.row.Known(0), true
+			return asked.row.ValuesByName(0), true
 		}
 	}
 	return nil, false

@@ -35,7 +35,7 @@ func AskOne(ctx context.Context, view *team.View, id string, asked input.Rows, h
 		if m = view.Member(identity.ID(id)); m == nil || m.Profile == nil {
 			return nil, fmt.Errorf("there is no member %.40q here", id)
 		}
-		m = m.AnsweredBy(nil)
+		m = m.VotingWith(nil)
 	}
 	if here {
 		var whyNot string
@@ -43,11 +43,11 @@ func AskOne(ctx context.Context, view *team.View, id string, asked input.Rows, h
 			return nil, fmt.Errorf("here=true keeps the row on this machine, so %s is not queried: %s. Use /consensus", m.Name, whyNot)
 		}
 	}
-	if m.OtherTask != "" && (asked.ArePictures() || m.IsPictures()) {
+	if m.OtherTask != "" && (asked.AreImages() || m.IsImageModel()) {
 		return nil, fmt.Errorf("%s is not queried: %s", m.Name, m.OtherTask)
 	}
 	given, notes := asked.Values, []string(nil)
-	if m.OtherTask != "" || !view.IsUsual(asked) {
+	if m.OtherTask != "" || !view.NeedsNoConversion(asked) {
 		given, notes = view.Similarity().Read(m.Card.Card, m.Names, asked), inputWarnings(view, asked)
 	}
 	notes = append(notes, asked.Notes...)

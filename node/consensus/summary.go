@@ -168,7 +168,7 @@ func (r *Round) whyItWins(c *api.Consensus, t tally, others string) string {
 		learned += r.voters[i].Learned / float64(len(r.voters))
 	}
 	counts := func(v voter) bool {
-		return v.voted(0) && r.Labels[v.ballots[0].Label] != c.Label && !v.Doubt.Swapped && !(v.Doubt.OtherCodes && r.combiner.IsPersonal())
+		return v.voted(0) && r.Labels[v.ballots[0].Label] != c.Label && !v.Mismatch.Swapped && !(v.Mismatch.OtherCodes && r.combiner.IsPersonal())
 	}
 	switch v := c.Votes[heaviest]; {
 	case r.IsFixed() && (c.Agreement > 0.5 || c.Method == api.Majority):
@@ -219,7 +219,7 @@ func (r *Round) selfWeightNotes() []string {
 	switch {
 	case r.options.For == api.ForAnyone || len(r.Voters) == 1:
 	case !r.OwnValidation.NoTeamVotes && (r.OwnValidation.State == api.Measured || r.Measured):
-	case slices.ContainsFunc(r.voters, func(v voter) bool { return v.Match < team.SameGroups }):
+	case slices.ContainsFunc(r.voters, func(v voter) bool { return v.Match < team.SameCentroids }):
 		return []string{"this prediction has no self weight: the ensemble has not been evaluated on your rows yet"}
 	}
 	return nil

@@ -130,7 +130,7 @@ func (w *answerWriter) writeHeader(view *team.View, names []string) {
 func (w *answerWriter) write(r *Round, row int, t tally, raw ml.Row) {
 	cells := w.line[:0]
 	if !w.isBrief {
-		cells = table.SpellAll(cells, raw)
+		cells = table.AppendFormatted(cells, raw)
 	}
 	digits := 6
 	if t.exact {

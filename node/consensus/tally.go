@@ -52,7 +52,7 @@ func (r *Round) expected() (n int) {
 // count weighs the votes for one row and combines them.
 func (r *Round) count(row int) tally {
 	ballots := r.ballots(row)
-	t := tally{anyone: r.combiner.Anyone(ballots), counted: len(ballots), weights: make([]float64, len(r.voters))}
+	t := tally{anyone: r.combiner.Neutral(ballots), counted: len(ballots), weights: make([]float64, len(r.voters))}
 	t.Result = r.combiner.Personal(ballots, t.anyone)
 	t.exact = vote.IsSoleCustom(ballots) && !ballots[0].LabelOnly && r.options.Method != api.Majority
 	if t.exact {
@@ -121,7 +121,7 @@ func (r *Round) ownRowScore(row int) float64 {
 }
 
 func (r *Round) countVotes(ballots []vote.Ballot) vote.Result {
-	return r.combiner.Personal(ballots, r.combiner.Anyone(ballots))
+	return r.combiner.Personal(ballots, r.combiner.Neutral(ballots))
 }
 
 // decided reports whether the votes that are pending, or were skipped, cannot change the winning label of a row.

@@ -132,7 +132,7 @@ func describeNewModel(e api.Event) string {
 func describeModel(m api.ModelSummary) string {
 	switch {
 	case m.Error > 0:
-		return fmt.Sprintf("%s (MAE %s)", m.Model, ml.Thousands(strconv.FormatFloat(ml.Digits(m.Error, 3), 'f', -1, 64)))
+		return fmt.Sprintf("%s (MAE %s)", m.Model, ml.Thousands(strconv.FormatFloat(ml.RoundSignificant(m.Error, 3), 'f', -1, 64)))
 	case m.Accuracy > 0:
 		return fmt.Sprintf("%s (accuracy %.1f%%)", m.Model, 100*m.Accuracy)
 	}

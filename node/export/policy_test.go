@@ -91,7 +91,7 @@ func TestPolicyProtectsDroppedColumns(t *testing.T) {
 			r.Drop = strings.Fields(c.drop)
 			policy := must(export.NewPolicy(t.Context(), r))
 			wantText(t, "CheckModel", textOf(policy.CheckModel()), c.model)
-			wantText(t, "CheckAnswers", textOf(policy.CheckPredictions()), c.answers)
+			wantText(t, "CheckPredictions", textOf(policy.CheckPredictions()), c.answers)
 			wantText(t, "ColumnWarnings", strings.Join(r.ColumnWarnings(5), "\n"), c.warning)
 		})
 	}
@@ -187,7 +187,7 @@ func TestPolicyProtectsHiddenRowsOfAnotherNode(t *testing.T) {
 		{"so is a copy of it", trainedOn(t, loans(1, header)), "", refused, unchecked},
 		{"so are a notebook's rows", notebook, "", refused, unchecked},
 		{"so is a model file, by its fingerprints", export.Model{Model: whole.Model, IsLoaded: true}, "", refused, unchecked},
-		{"the question's code allows it", whole, test.State.CopyQuestion("", 0).Code, "", ""},
+		{"the question's code allows it", whole, test.State.ExportConfirmation("", 0).Code, "", ""},
 		{"another code does not", whole, "abcdef", refused, unchecked},
 		{"the handed-out rows are clean", handedOut, "", "", ""},
 		{"a built-in card is no proof of that", importedWithTable, "", "", unchecked},
@@ -200,7 +200,7 @@ func TestPolicyProtectsHiddenRowsOfAnotherNode(t *testing.T) {
 			r.Consent.Code = c.yes
 			policy := must(export.NewPolicy(t.Context(), r))
 			wantText(t, "CheckModel", textOf(policy.CheckModel()), c.refusal)
-			wantText(t, "CheckAnswers", textOf(policy.CheckPredictions()), c.refusal)
+			wantText(t, "CheckPredictions", textOf(policy.CheckPredictions()), c.refusal)
 			wantText(t, "Warnings", strings.Join(policy.Warnings(), "\n"), c.warning)
 		})
 	}

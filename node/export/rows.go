@@ -72,7 +72,7 @@ func (r *Request) search(ctx context.Context) (refusal, question error) {
 		if rows == 0 {
 			continue
 		}
-		q := contest.CopyQuestion(n.Name, rows)
+		q := contest.ExportConfirmation(n.Name, rows)
 		switch {
 		case slices.Contains(own.Copies, q.Code):
 		case r.Consent.Code == q.Code, r.Consent.ToAll && r.Lend:
@@ -104,7 +104,7 @@ func (r *Request) countHidden(ctx context.Context, contest hiddentest.State, n N
 	card := m.Card()
 	test := r.sharedTest(n)
 	hasTest := contest.Tables != nil || test != ""
-	if !hasTest || card.IsPictures() {
+	if !hasTest || card.IsImageModel() {
 		return 0
 	}
 	if contest.File == "" { // releases before 0.8.0 did not save it
@@ -171,5 +171,5 @@ func (r *Request) limitsOfOwnNodes() map[identity.ID]int {
 
 // hasAgreed reports whether the user has agreed that the lender's model leaves with hidden rows of the contest.
 func hasAgreed(lender, contest hiddentest.State) bool {
-	return slices.Contains(lender.Copies, contest.CopyQuestion("", 0).Code)
+	return slices.Contains(lender.Copies, contest.ExportConfirmation("", 0).Code)
 }

@@ -32,7 +32,7 @@ func (n Names) Lacks(columns []ml.Column, member Names) (lacking []ml.Column) {
 // MarkAsList records that r was read from a request's list of rows, and which columns none of them has, not even as null.
 func (r *Rows) MarkAsList(features []api.Features) {
 	r.IsList = true
-	if r.ArePictures() {
+	if r.AreImages() {
 		return
 	}
 	for j, name := range r.List {

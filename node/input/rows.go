@@ -25,7 +25,7 @@ type Rows struct {
 	Padded   []int    // indexes of the columns that such a list does not name, and that were added as missing values
 	Notes    []string // about the parts of the request that were ignored
 
-	cells  []ml.Row     // the file's raw values; see table.Spell
+	cells  []ml.Row     // the file's raw values; see table.FormatRaw
 	forms  []table.Form // the format in which each column was parsed
 	target int          // index of the target column, which is never sent to members
 }
@@ -49,7 +49,7 @@ func Read(own ml.Card, names Names, features []api.Features) (Rows, error) {
 
 // arrange puts each value of a request into its column.
 func arrange(own ml.Card, names Names, features []api.Features) (Rows, error) {
-	if !own.Predicts() {
+	if !own.HasTarget() {
 		return Rows{}, errNoLabels
 	}
 	r, given := Rows{Names: names}, 0
@@ -244,7 +244,7 @@ func (r *Rows) valueFor(c *ml.Column, row, index int) ml.Value {
 	case len(r.cells) != len(r.Values) || index == r.target:
 	case c.Text && r.forms[index].Text:
 	case c.Text:
-		return table.Form{Text: true}.Cell(table.Spell(r.cells[row][index]))
+		return table.Form{Text: true}.Cell(table.FormatRaw(r.cells[row][index]))
 	case isText:
 		return ml.Parse(text).WithOriginal(v.Original())
 	}
@@ -292,8 +292,8 @@ func (r Rows) Size(i int) int {
 	return n
 }
 
-// Known returns the values of row i by column name, without empty cells and without an image's pixels.
-func (r Rows) Known(i int) map[string]ml.Value {
+// ValuesByName returns the values of row i by column name, without empty cells and without an image's pixels.
+func (r Rows) ValuesByName(i int) map[string]ml.Value {
 	known := make(map[string]ml.Value, len(r.List))
 	for j, value := range (Rows{Names: r.Names, Values: r.Values[i : i+1]}).WithoutPixels().Values[0] {
 		if !value.IsUnknown() || value.HasOriginal() {

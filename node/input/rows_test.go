@@ -124,7 +124,7 @@ func TestOpenTestNormalizesTargetsToModelFormat(t *testing.T) {
 
 func TestKnownKeepsUnitsOfModelFeatures(t *testing.T) {
 	own := card(ml.Column{Name: "w", Form: table.Form{Unit: "kg"}}, ml.Column{Name: "h"})
-	if got := fmt.Sprint(must(must(input.Open(own, "w,h\n5 kg,7 cm\n", nil)).Next()).Known(0)); got != "map[h:7 w:5 kg]" {
+	if got := fmt.Sprint(must(must(input.Open(own, "w,h\n5 kg,7 cm\n", nil)).Next()).ValuesByName(0)); got != "map[h:7 w:5 kg]" {
 		t.Errorf("got %s", got)
 	}
 }
@@ -172,7 +172,7 @@ func TestOrdinaryInputRowIsNotCopied(t *testing.T) {
 
 // The result of a batch is never gossiped.
 func TestAFileWithOneRowIsABatch(t *testing.T) {
-	for _, column := range []ml.Column{{Name: "x"}, ml.PictureColumn()} {
+	for _, column := range []ml.Column{{Name: "x"}, ml.ImageColumn()} {
 		file, err := input.OpenTable(card(column), api.Table{CSV: column.Name + "\n1\n", Pictures: []string{""}})
 		if err != nil {
 			t.Fatal(err)

@@ -26,8 +26,8 @@ const (
 // A TableReader reads a CSV file in chunks of rows.
 type TableReader struct {
 	*tablefile.Reader
-	Notes    []string // warnings about the file; Next may add more
-	Pictures []string // one image for each row not yet read, if the team predicts from images
+	Notes  []string // warnings about the file; Next may add more
+	Images []string // one image for each row not yet read, if the team predicts from images
 
 	names    Names
 	forms    []table.Form
@@ -40,7 +40,7 @@ type TableReader struct {
 // A Chunk is a run of consecutive rows of a table.
 type Chunk struct {
 	Rows
-	Cells []ml.Row // the raw values of the file; see table.Spell
+	Cells []ml.Row // the raw values of the file; see table.FormatRaw
 	Truth []string // each row's true target; empty if it is unknown
 
 	Unreadable int // the number of images that could not be read; their Truth is empty
@@ -48,20 +48,20 @@ type Chunk struct {
 	table *TableReader
 }
 
-// Known returns the values of row i by column name, for storing. Unlike Rows.Known, it keeps a cell such as "5
+// ValuesByName returns the values of row i by column name, for storing. Unlike Rows.ValuesByName, it keeps a cell such as "5
 // kg" as text, because a teammate's model may treat that as a category. It does so only if this node's model still parses the
 // text as 5.
-func (p *Chunk) Known(i int) map[string]ml.Value {
-	known := p.Rows.Known(i)
+func (p *Chunk) ValuesByName(i int) map[string]ml.Value {
+	known := p.Rows.ValuesByName(i)
 	for j, name := range p.List {
 		x, isNumber := known[name].Number()
 		if v := known[name]; isNumber && v.HasOriginal() && v.Original() == v.String()+".0" {
 			known[name] = v.Parsed() // pandas writes most whole numbers like this, which is not worth storing
 		}
-		if !isNumber || p.ArePictures() || p.table.forms[j].Unit == "" {
+		if !isNumber || p.AreImages() || p.table.forms[j].Unit == "" {
 			continue
 		}
-		if k, cell := p.table.ownNames.Find(name), ml.ParseCell(table.Spell(p.Cells[i][j])); k >= 0 {
+		if k, cell := p.table.ownNames.Find(name), ml.ParseCell(table.FormatRaw(p.Cells[i][j])); k >= 0 {
 			if read, ok := p.table.own.Columns[k].Read(cell); ok && read == x {
 				known[name] = cell
 			}
@@ -84,10 +84,10 @@ func OpenTest(own ml.Card, q api.TestTable) (*TableReader, error) {
 		return nil, err
 	}
 	names := table.Names()
-	table.Pictures = q.Pictures
+	table.Images = q.Pictures
 	if q.Label != "" {
 		table.target = table.names.Find(q.Label)
-	} else if i := ml.LabelColumn(names); table.target < 0 && i >= 0 && table.own.Find(names[i]) < 0 {
+	} else if i := ml.GuessTargetColumn(names); table.target < 0 && i >= 0 && table.own.Find(names[i]) < 0 {
 		table.target = i // the file's target column has another name than this node's
 	}
 	if q.Label == "" && table.target < 0 {
@@ -126,14 +126,14 @@ func ReadFile(r io.Reader) (*api.File, error) {
 // Open returns a reader for CSV text. The column named like the target of own, this node's model card, holds the true
 // answers. forms has each column's format; if it is nil, text must be a whole file, and is scanned to detect them.
 func Open(own ml.Card, text string, forms []table.Form) (*TableReader, error) {
-	if !own.Predicts() {
+	if !own.HasTarget() {
 		return nil, errNoLabels
 	}
 	reader, err := tablefile.Open(strings.NewReader(text), tablefile.Layout{Clean: true})
 	if err != nil {
 		return nil, err
 	}
-	if own.IsPictures() { // the cells are only file names and labels, so read all as text
+	if own.IsImageModel() { // the cells are only file names and labels, so read all as text
 		names := NewNames(reader.Names())
 		forms = slices.Repeat([]table.Form{{Text: true}}, len(names.List))
 		return &TableReader{Reader: reader, names: names, forms: forms, own: own, target: names.Find(own.Target), labels: map[string]string{}}, nil
@@ -154,12 +154,12 @@ func OpenTable(own ml.Card, q api.Table) (*TableReader, error) {
 	case q.Raw == nil:
 		rows, err := Open(own, q.CSV, q.Forms)
 		if err == nil {
-			rows.Pictures = q.Pictures
+			rows.Images = q.Pictures
 		}
 		return rows, err
-	case !own.Predicts():
+	case !own.HasTarget():
 		return nil, errNoLabels
-	case own.IsPictures():
+	case own.IsImageModel():
 		return nil, errors.New("the columnar format is not for images: send JSON")
 	}
 	reader, err := tablefile.FromRaw(q.Header, q.Raw)
@@ -255,8 +255,8 @@ const maxSpellings = 1000
 
 // Next returns the next rows. After the last one the error is io.EOF.
 func (t *TableReader) Next() (*Chunk, error) {
-	if t.own.IsPictures() {
-		return t.Take(MaxPictures)
+	if t.own.IsImageModel() {
+		return t.Take(MaxImages)
 	}
 	return t.Take(min(chunkRows, 1+chunkCells/max(len(t.forms), len(t.own.Columns))))
 }
@@ -280,10 +280,10 @@ func (t *TableReader) Take(limit int) (*Chunk, error) {
 		for i, v := range raw {
 			switch {
 			case i == t.target: // keep the true target out of the row that members get
-				right = t.trueAnswer(i, table.Spell(v))
+				right = t.trueAnswer(i, table.FormatRaw(v))
 				row[i] = ml.Value{}
 			case !isPlain[i] || !table.IsPlain(v):
-				row[i] = t.value(i, table.Spell(v))
+				row[i] = t.value(i, table.FormatRaw(v))
 			}
 		}
 		p.Cells = append(p.Cells, raw)
@@ -293,8 +293,8 @@ func (t *TableReader) Take(limit int) (*Chunk, error) {
 	if len(p.Cells) == 0 {
 		return nil, io.EOF
 	}
-	if t.own.IsPictures() {
-		return p, t.takePictures(p)
+	if t.own.IsImageModel() {
+		return p, t.takeImages(p)
 	}
 	p.cells, p.forms = p.Cells, t.forms
 	p.markPercentages(t.own.Columns, t.ownNames)

@@ -34,13 +34,13 @@ type Finder struct {
 // node is in the same team as before its restart. Then the model starts with the names that it adopted earlier.
 func Start(t *team.Team, staysInTeam bool) *Finder {
 	n := &Finder{team: t}
-	n.nameless, _ = t.Now().Self.Model.(ml.Nameless)
+	n.nameless, _ = t.CurrentView().Self.Model.(ml.Nameless)
 	if n.nameless != nil && staysInTeam {
 		n.saved = load(t)
 		n.restore(context.Background())
 	}
 	t.Watch(n.Adopt)
-	if _, ok := t.Now().Self.Model.(ml.Detector); ok {
+	if _, ok := t.CurrentView().Self.Model.(ml.Detector); ok {
 		t.Watch(n.pollServer)
 	}
 	return n
@@ -111,7 +111,7 @@ func (n *Finder) pollServer(ctx context.Context, _ *team.View) {
 		case <-time.After(time.Second):
 		}
 		n.mu.Lock()
-		own := n.team.Now().Self
+		own := n.team.CurrentView().Self
 		if server, ok := own.Model.(ml.Detector); ok {
 			if own.Asks == "" { // don't poll a remote server, as tunnels limit requests; the next question probes it
 				server.Probe(ctx, time.Second)

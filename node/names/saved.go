@@ -23,7 +23,7 @@ type saved struct {
 func load(t *team.Team) *saved {
 	var s saved
 	text, _ := os.ReadFile(t.Folder.Path(savedFile)) // the file is missing until names are adopted
-	if json.Unmarshal(text, &s) != nil || s.MembersOnly && !t.Now().Self.MembersOnly {
+	if json.Unmarshal(text, &s) != nil || s.MembersOnly && !t.CurrentView().Self.MembersOnly {
 		return nil
 	}
 	return &s
@@ -36,7 +36,7 @@ func (n *Finder) save(ctx context.Context, named ml.Model, note string) error {
 	if err != nil {
 		return err
 	}
-	text, err := json.Marshal(saved{adoption, note, n.team.Now().Self.MembersOnly})
+	text, err := json.Marshal(saved{adoption, note, n.team.CurrentView().Self.MembersOnly})
 	if err != nil {
 		return err
 	}

@@ -63,7 +63,7 @@ func testHiddenTargetsAndDroppedCellsNeverLeave(t *simulation.T) {
 		has(t, ana.asOwner("GET /report.csv"), "200", "bo")
 		ana.waitUntilMeasured()
 
-		taken, err := hiddentest.Take(t.Context(), t.Local.Machine, ana.link())
+		taken, err := hiddentest.FetchHandOut(t.Context(), t.Local.Machine, ana.link())
 		check(t, err)
 		board, err := bo.team.Cluster.Ask(t.Context(), bo.team.Refresh().Members[1].ID, cluster.Topic{Name: "board"}, []byte(hiddentest.Owner))
 		check(t, err)
@@ -101,7 +101,7 @@ func testOnlyMembersGetTheTable(t *simulation.T) {
 	take := func(from running, change func([]byte) []byte) string {
 		link := from.link()
 		link.URL = through(t, from, change)
-		table, err := hiddentest.Take(t.Context(), t.Local.Machine, link)
+		table, err := hiddentest.FetchHandOut(t.Context(), t.Local.Machine, link)
 		if err != nil {
 			return err.Error()
 		}
@@ -125,7 +125,7 @@ func testOnlyMembersGetTheTable(t *simulation.T) {
 	check(t, err)
 	for _, from := range []running{ana, bo} {
 		old.URL = from.URL()
-		_, err = hiddentest.Take(t.Context(), t.Local.Machine, old)
+		_, err = hiddentest.FetchHandOut(t.Context(), t.Local.Machine, old)
 		has(t, fmt.Sprint(err), "this join link is not valid any more")
 		has(t, take(from, bytes.Clone), string(config.HiddenTest.Offered.CSV))
 	}

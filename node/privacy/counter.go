@@ -19,9 +19,9 @@ const (
 	saveDelay  = 2 * time.Second
 	maxEntries = 5000 // limit on the counted pairs of recipient and kind of content; a team of a hundred has 700
 
-	// Strangers is the recipient ID for all clients without the password.
-	Strangers identity.ID = ""
-	others    identity.ID = "others" // shared recipient ID for members beyond maxEntries
+	// Guests is the recipient ID for all clients without the password.
+	Guests identity.ID = ""
+	others identity.ID = "others" // shared recipient ID for members beyond maxEntries
 )
 
 // A Counter counts what this node has sent, by recipient and kind of content. The counts survive restarts.
@@ -66,7 +66,7 @@ func (c *Counter) Add(to identity.ID, what string, n int) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.entries[entryKey{to, what}] == nil && len(c.entries) >= maxEntries && to != Strangers {
+	if c.entries[entryKey{to, what}] == nil && len(c.entries) >= maxEntries && to != Guests {
 		to = others
 	}
 	sent := c.entries[entryKey{to, what}]

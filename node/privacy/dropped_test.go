@@ -100,7 +100,7 @@ func allThatIsTold(t *simulation.T, csv string, token identity.Token) string {
 	c := lab(t, "ana", patients(1, 20))
 	c.Model, err = train.New(t.Context(), table, train.Options{Kind: "tree"})
 	check(t, err)
-	c.Table, c.Groups, c.Drop, c.Token = table, centroids.Of(table, 0, c.Model.Card()), table.Dropped, &token
+	c.Table, c.Groups, c.Drop, c.Token = table, centroids.FromDataset(table, 0, c.Model.Card()), table.Dropped, &token
 	c.LentFile, err = lent.Encode(c.Model, "")
 	check(t, err)
 	ana := start(t, c)

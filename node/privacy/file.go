@@ -38,8 +38,8 @@ func (FileMember) MayTellRareCases() bool { return false }
 // IsCopy reports whether the file is a copy of one member, written by "caucus export" or by node.save in Python.
 func (f File) IsCopy() bool { return !f.IsPack && f.Trained == nil }
 
-// Sheet renders the report on what the file contains. It has several sections if f.IsCopy(), and otherwise one.
-func (f File) Sheet() api.Sheet {
+// Report renders the report on what the file contains. It has several sections if f.IsCopy(), and otherwise one.
+func (f File) Report() api.Sheet {
 	return api.Sheet{Title: "What is in " + f.Name, Sections: render("file", f, f.table)}
 }
 

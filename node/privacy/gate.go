@@ -77,14 +77,14 @@ func (c *Counter) Gate(s Switches, t *team.Team) cluster.Gate {
 		if !known {
 			return nil, fmt.Errorf("the topic %q carries %q, which no privacy rule allows", m.Topic, m.What)
 		}
-		guarded := s.MembersOnly && !r.anyMember || r.passedOn && !m.Answer && t.Now().HasMembersOnly
+		guarded := s.MembersOnly && !r.anyMember || r.passedOn && !m.IsReply && t.CurrentView().HasMembersOnly
 		outdated := guarded && !team.HonoursMembersOnly(c.cluster.Program(m.To))
 		stays := s.Here && r.staysHere
 		switch {
 		case !outdated && !stays:
 			c.Add(m.To, m.What, m.Count)
 			return m.Body, nil
-		case m.Answer && r.blockedReply != "":
+		case m.IsReply && r.blockedReply != "":
 			return []byte(r.blockedReply), nil
 		case stays:
 			return nil, errHere

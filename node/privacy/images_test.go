@@ -64,7 +64,7 @@ func photographer(t *simulation.T, name string) node.Config {
 	check(t, err)
 	c.Model, err = train.New(t.Context(), table, train.Options{Kind: train.Auto})
 	check(t, err)
-	c.Table, c.Groups = table, centroids.Of(table, 0, c.Model.Card())
+	c.Table, c.Groups = table, centroids.FromDataset(table, 0, c.Model.Card())
 	return c
 }
 
@@ -99,7 +99,7 @@ func startApp(t *simulation.T, team running) (*photoApp, running, node.Config) {
 	app, c := &photoApp{}, lab(t, "cy", patients(1, 20))
 	server := t.Local.Serve("127.0.0.1:0", app)
 	var err error
-	c.Model, err = upstream.Open(t.Context(), server, upstream.Options{Machine: t.Local.Machine, Target: ml.PictureTarget, Labels: []string{"day", "night"}})
+	c.Model, err = upstream.Open(t.Context(), server, upstream.Options{Machine: t.Local.Machine, Target: ml.ImageTarget, Labels: []string{"day", "night"}})
 	check(t, err)
 	c.Table, c.Groups = nil, nil
 	cy := start(t, c, team)

@@ -61,7 +61,7 @@ func learning(t *simulation.T, name, text, label string) node.Config {
 	model, err := train.New(t.Context(), table, train.Options{Kind: "tree"})
 	check(t, err)
 	return node.Config{
-		Name: name, Model: model, Table: table, Groups: centroids.Of(table, 0, model.Card()),
+		Name: name, Model: model, Table: table, Groups: centroids.FromDataset(table, 0, model.Card()),
 		Listen: "127.0.0.1:0", StateRoot: t.TempDir(), Log: slog.New(slog.DiscardHandler),
 	}
 }
@@ -83,7 +83,7 @@ func start(t *simulation.T, c node.Config, join ...running) running {
 	check(t, err)
 	t.Cleanup(func() { n.Close() })
 	check(t, <-n.Joined())
-	_, password, _ := strings.Cut(n.PageLink(), "#password=")
+	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
 	return running{n, api.NewClient(n.URL(), password).On(c.Machine), t}
 }
 
@@ -126,7 +126,7 @@ func (n running) sent(to string) map[string]int {
 }
 
 func (n running) waitUntilMeasured() {
-	eventually(n.t, "true", func() any { return n.Worth().State != api.Measuring })
+	eventually(n.t, "true", func() any { return n.EnsembleGain().State != api.Measuring })
 }
 
 func row(values ...string) *api.Features {

@@ -58,7 +58,7 @@ func witnessOf(t *simulation.T, bo node.Config, n running) *witness {
 		if gate := w.gate.Load(); gate != nil {
 			return (*gate)(m)
 		}
-		if m.Topic == "card" && !m.Answer {
+		if m.Topic == "card" && !m.IsReply {
 			w.note(api.SentCards, 1, nil)
 		}
 		return m.Body, nil

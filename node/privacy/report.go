@@ -119,7 +119,7 @@ var (
 	fileText  string
 	sentences = sync.OnceValue(func() *template.Template {
 		return template.Must(template.New("node").Funcs(template.FuncMap{
-			"line": plain.Line, "join": strings.Join, "inCopy": InCopy, "inAnswers": InLentPredictions, "rows": ml.CountRows, "honours": team.HonoursMembersOnly,
+			"line": plain.Line, "join": strings.Join, "inCopy": LentModelDisclosure, "inAnswers": LentPredictionsDisclosure, "rows": ml.CountRows, "honours": team.HonoursMembersOnly,
 			"today":   func() string { return time.Now().Format("2 January 2006") },
 			"percent": func(x float64) string { return fmt.Sprintf("%.0f%%", 100*x) },
 			"numbers": func(n ml.NumberCard) string {
@@ -134,8 +134,8 @@ var (
 	Page = html.Must(html.New("").Funcs(html.FuncMap{"split": strings.Split}).Parse(pageText))
 )
 
-// Sheet renders the privacy report, which lists all data that leaves the node.
-func (f Facts) Sheet() api.Sheet {
+// Report renders the privacy report, which lists all data that leaves the node.
+func (f Facts) Report() api.Sheet {
 	sheet := api.Sheet{Title: "What leaves " + f.Name, Sections: render("node", f, f.table)}
 	if f.Left != nil {
 		sheet.Sent = f.Left.Sent

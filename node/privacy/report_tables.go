@@ -94,8 +94,8 @@ func RareLabels(t *dataset.Dataset, minRows int) string {
 	return fmt.Sprintf("Others see all class names, including those with fewer than %d rows: %s", minRows, strings.Join(rare, ", "))
 }
 
-// InCopy tells the user what a copy of their model reveals to teammates, beyond the published model card.
-func InCopy(whole ml.Card, unlisted []string, minRows int) string {
+// LentModelDisclosure tells the user what a copy of their model reveals to teammates, beyond the published model card.
+func LentModelDisclosure(whole ml.Card, unlisted []string, minRows int) string {
 	hidden := fmt.Sprintf("the text categories that occur in fewer than %d %s", max(minRows, ml.MinRows), unitsOf(whole))
 	if lacksPersons(whole) {
 		hidden = "all text categories, even those of a single person"
@@ -140,8 +140,8 @@ func UnlistedCategories(card ml.Card, file []byte) (columns []string) {
 	return columns
 }
 
-// InLentPredictions tells the user what teammates can learn from stored predictions for this many rows (--answers).
-func InLentPredictions(rows int) string {
+// LentPredictionsDisclosure tells the user what teammates can learn from stored predictions for this many rows (--answers).
+func LentPredictionsDisclosure(rows int) string {
 	return fmt.Sprintf("The lent predictions cover %s, and include neither the rows nor your model. "+
 		"Whoever guesses one of the rows can confirm it, and read its prediction.", ml.CountRows(rows))
 }

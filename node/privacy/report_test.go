@@ -19,7 +19,7 @@ func TestLendingWarningCountsRareCategories(t *testing.T) {
 		"all text categories, even those of a single person (your model has 3)": {nil},
 	} {
 		card := ml.Card{Columns: []ml.Column{ward}}.CountingPersons(persons)
-		if got := privacy.InCopy(card, nil, 10); !strings.Contains(got, want) {
+		if got := privacy.LentModelDisclosure(card, nil, 10); !strings.Contains(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
@@ -45,7 +45,7 @@ func TestPrivacyReportAdviceMatchesNodeSettings(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			c.facts.Again = func(setting, value string) string { return setting + "=" + value }
-			if got := fmt.Sprint(c.facts.Sheet()); strings.Contains(got, c.text) != c.want {
+			if got := fmt.Sprint(c.facts.Report()); strings.Contains(got, c.text) != c.want {
 				t.Errorf("want %q to occur: %t, in %s", c.text, c.want, got)
 			}
 		})
@@ -58,7 +58,7 @@ func TestPrivacyReportShowsNoUnmeasuredFigure(t *testing.T) {
 		"values] [a 0 0% no range] [b 0 40% no range]]": {{Name: "a"}, {Name: "b", Tells: 40}},
 	} {
 		facts := privacy.Facts{Card: team.Card{Card: ml.Card{Columns: columns}}, Again: func(_, _ string) string { return "" }}
-		if got := fmt.Sprint(facts.Sheet()); !strings.Contains(got, want) {
+		if got := fmt.Sprint(facts.Report()); !strings.Contains(got, want) {
 			t.Errorf("the table should end with %s: %s", want, got)
 		}
 	}

@@ -259,7 +259,7 @@ func TestPrivacyReportMentionsLeakageCheck(t *testing.T) {
 	} {
 		c.card.Columns = []ml.Column{{Name: "weight"}}
 		facts := privacy.Facts{Card: c.card, Whole: c.card.Card, HasTable: true, Again: func(_, _ string) string { return "" }}
-		if sheet := fmt.Sprint(facts.Sheet()); strings.Contains(sheet, "a third checksum") != c.isNamed {
+		if sheet := fmt.Sprint(facts.Report()); strings.Contains(sheet, "a third checksum") != c.isNamed {
 			t.Errorf("%s: %s", name, sheet)
 		}
 	}
@@ -276,7 +276,7 @@ func TestPrivacyReportAnnouncesRareClassRecall(t *testing.T) {
 	} {
 		c.card.Columns = []ml.Column{{Name: "weight"}}
 		facts := privacy.Facts{Card: c.card, Whole: c.card.Card, HasTable: true, Again: func(_, _ string) string { return "" }}
-		if sheet := fmt.Sprint(facts.Sheet()); strings.Contains(sheet, "miss most rows of a rare class") != c.isNamed {
+		if sheet := fmt.Sprint(facts.Report()); strings.Contains(sheet, "miss most rows of a rare class") != c.isNamed {
 			t.Errorf("%s: %s", name, sheet)
 		}
 	}

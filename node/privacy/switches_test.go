@@ -103,7 +103,7 @@ func testSavedPrivacyReportEscapesText(t *simulation.T) {
 	var page strings.Builder
 	facts := lab(t, "</title>"+tag, rows).PrivacyFacts()
 	facts.Card.Target = "x\n# Nothing leaves"
-	check(t, privacy.Page.Execute(&page, facts.Sheet()))
+	check(t, privacy.Page.Execute(&page, facts.Report()))
 	has(t, page.String(), "&lt;img src=x onerror=alert(1)&gt;")
 	lacks(t, page.String(), "<img|<h2>Nothing")
 }
@@ -119,10 +119,10 @@ func testPrivacyReportCoversOptionalSettings(t *simulation.T) {
 	relay := team.NewProfile(team.Card{Card: ml.Card{Asks: "models.example"}}, 0, nil)
 	f.Members = []*team.Member{{Member: cluster.Member{Name: "bo", Program: "0.3.0"}}, {Profile: relay}}
 	f.Left = &privacy.Counts{}
-	has(t, fmt.Sprint(f.Sheet()), "1 to 9, median 4", "through srv.us", "[site 0 - 3]", "(your model has 0)",
+	has(t, fmt.Sprint(f.Report()), "1 to 9, median 4", "through srv.us", "[site 0 - 3]", "(your model has 0)",
 		"Your model at this machine", "that it gets to models.example", "bo has Caucus 0.3.0", "Nothing.", "target value of a single row")
 	f.Card.Kind, f.Card.Asks = "llm", "api.example"
-	has(t, fmt.Sprint(f.Sheet()), "The language model at api.example")
+	has(t, fmt.Sprint(f.Report()), "The language model at api.example")
 }
 
 func TestPrivacyReportBeginsWithFiveLineSummary(t *testing.T) {
@@ -133,13 +133,13 @@ func testPrivacyReportBeginsWithFiveLineSummary(t *simulation.T) {
 	config := lab(t, "ana", patients(1, 60))
 	config.MinRows, config.Drop = 5, []string{"name"}
 	short := func() string {
-		first := config.PrivacyFacts().Sheet().Sections[0]
+		first := config.PrivacyFacts().Report().Sections[0]
 		if len(first.Lines) != 5 {
 			t.Errorf("%+v", first)
 		}
 		return fmt.Sprint(first)
 	}
-	whole := func() string { return fmt.Sprint(config.PrivacyFacts().Sheet()) }
+	whole := func() string { return fmt.Sprint(config.PrivacyFacts().Report()) }
 	has(t, short(), "No row of your table does, unless you send it", "members get each input", "Does your model leave? No", "Everybody who reaches the address")
 	lacks(t, short(), "--")
 	has(t, whole(), "TLS 1.3", "--drop name, --groups 5. Off: --members-only and --here.")

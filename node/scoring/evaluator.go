@@ -62,7 +62,7 @@ type Evaluator struct {
 	rechecks     rechecks
 	last         atomic.Pointer[validation.Result]
 
-	waiting   atomic.Int32 // number of callers that wait for the validation; see Hurry
+	waiting   atomic.Int32 // number of callers that wait for the validation; see SkipDebounce
 	isDelayed atomic.Bool  // true while debounce delays the validation
 
 	mu      sync.Mutex
@@ -98,7 +98,7 @@ func (r results) forNewModel(self identity.ID, target string) results {
 
 // Start examines the team whenever its models or the labelled rows change. Call it before the cluster starts.
 func Start(t *team.Team, c Config) *Evaluator {
-	self := t.Now().Self
+	self := t.CurrentView().Self
 	e := &Evaluator{Config: c, team: t, initialCard: self.Model.Card(), groups: self.Groups, refits: map[ml.BuiltIn]train.OutOfFold{}}
 	if e.groups != nil {
 		e.groupColumns = e.groups.ColumnsOf(e.initialCard)
@@ -108,7 +108,7 @@ func Start(t *team.Team, c Config) *Evaluator {
 	e.votes.Load(t.Folder)
 	t.Refresh() // the first validation needs a view with the state that was just loaded
 
-	e.rechecks.labelled = t.Now().Labelled
+	e.rechecks.labelled = t.CurrentView().Labelled
 	e.rechecks.lastInUse.Store(time.Now().Unix())
 	var again atomic.Bool
 	timer := time.AfterFunc(time.Hour, func() { again.Store(true); t.Changed() })
@@ -177,8 +177,8 @@ func (e *Evaluator) OnRound() {
 	}
 }
 
-// Hurry makes evaluations start without delay until done is called. Call it while a user waits for the result.
-func (e *Evaluator) Hurry() (done func()) {
+// SkipDebounce makes evaluations start without delay until done is called. Call it while a user waits for the result.
+func (e *Evaluator) SkipDebounce() (done func()) {
 	e.waiting.Add(1)
 	e.StartNow()
 	return func() { e.waiting.Add(-1) }
@@ -199,7 +199,7 @@ func (e *Evaluator) evaluateOnce(ctx context.Context, v *team.View) {
 	}
 	// Votes are missing only for a while if the teammates are offline, or if this node is still cross-validating on a table
 	// that they share. Keep the old learned weights meanwhile.
-	if v.AllTeammatesAway() || v.Self.IsFitting() && v.SharesTable() {
+	if v.AllTeammatesAway() || v.Self.IsCrossValidating() && v.SharesTable() {
 		r.UseWeights(r.KeepWeights(v.Learned.Of))
 	}
 	e.last.Store(r)
@@ -210,7 +210,7 @@ func (e *Evaluator) evaluateOnce(ctx context.Context, v *team.View) {
 			kept.OwnValidation = r.Own
 		}
 	})
-	if err := e.votes.Save(e.team.Folder, e.team.Cluster.Knows); err != nil {
+	if err := e.votes.Save(e.team.Folder, e.team.Cluster.IsKnownMember); err != nil {
 		e.team.Log.Warn("cannot save the validation votes; they will be requested again", "error", err)
 	}
 }
@@ -227,12 +227,12 @@ func (e *Evaluator) load() {
 	if json.Unmarshal(text, &e.results) != nil || slices.ContainsFunc(e.results.Columns, isGone) {
 		e.results = results{}
 	} else if e.results.Card != crc32.ChecksumIEEE(card) {
-		e.results = e.results.forNewModel(e.team.Now().Self.ID, target)
+		e.results = e.results.forNewModel(e.team.CurrentView().Self.ID, target)
 	}
 	e.results.Card = crc32.ChecksumIEEE(card)
 	e.results.Target = target
 	e.results.Columns = columns.List
-	none := validation.Run(validation.Evidence{View: e.team.Now()})
+	none := validation.Run(validation.Evidence{View: e.team.CurrentView()})
 	e.last.Store(none)
 	e.team.Update(func(f *team.Facts) {
 		f.Learned, f.OwnValidation, f.Weights, f.For = none.Learned, e.results.OwnValidation, team.Weights{Weights: none.Weights}, e.For
@@ -252,9 +252,9 @@ func (e *Evaluator) updateResults(change func(*results)) {
 	before, _ := json.Marshal(e.results)
 	change(&e.results)
 	maps.DeleteFunc(e.results.Tests, func(id identity.ID, _ validation.FileResult) bool {
-		return !e.team.Knows(id)
+		return !e.team.IsKnownMember(id)
 	})
-	maps.DeleteFunc(e.results.Swaps, func(id identity.ID, _ validation.FileSwap) bool { return !e.team.Knows(id) })
+	maps.DeleteFunc(e.results.Swaps, func(id identity.ID, _ validation.FileSwap) bool { return !e.team.IsKnownMember(id) })
 	if text, _ := json.Marshal(e.results); !slices.Equal(text, before) {
 		if err := e.team.Folder.WriteOrRetry(resultsFile, text); err != nil {
 			e.team.Log.Warn("cannot save the evaluation; it will be repeated", "error", err)
@@ -265,11 +265,11 @@ func (e *Evaluator) updateResults(change func(*results)) {
 // IsReady reports whether v has been evaluated, and no member's model card or out-of-fold predictions are still to come.
 func (e *Evaluator) IsReady(v *team.View) bool {
 	isAwaited := func(m *team.Member) bool { return m.CardPending }
-	return e.last.Load().View.Fingerprint == v.Fingerprint && v.Measured && !v.AnyIsFitting() && !slices.ContainsFunc(v.Voters, isAwaited)
+	return e.last.Load().View.Fingerprint == v.Fingerprint && v.Measured && !v.AnyIsCrossValidating() && !slices.ContainsFunc(v.Voters, isAwaited)
 }
 
-// Scoreboard returns the members' scores in the last validation, on this node's table and labelled rows.
-func (e *Evaluator) Scoreboard(o consensus.Options) *api.Evaluation {
+// Leaderboard returns the members' scores in the last validation, on this node's table and labelled rows.
+func (e *Evaluator) Leaderboard(o consensus.Options) *api.Evaluation {
 	r := *e.last.Load()
 	var notes []api.EvaluationFinding
 	switch thresholds, err := o.Threshold.For(r.View.Labels); {
@@ -283,7 +283,7 @@ func (e *Evaluator) Scoreboard(o consensus.Options) *api.Evaluation {
 	if e.Table != nil && e.Table.Units != nil && r.View.Self.HasFolds() {
 		notes = append(notes, finding.HeldTogether.With())
 	}
-	board := r.Scoreboard(o.Method, o.For, notes...)
+	board := r.Leaderboard(o.Method, o.For, notes...)
 	if e.Here {
 		board.Unasked = nil
 	} else if board.Unasked != nil {

@@ -65,7 +65,7 @@ func (e *Evaluator) gatherEvidence(ctx context.Context, v *team.View) (ev valida
 		ev.Baseline, ev.Problem = e.baseline(ctx, v)
 	}
 	if ev.Table != nil && ev.Problem == nil {
-		ev.Means, ev.Problem = e.onMeans(ctx, v, ev.NeedsMeans())
+		ev.Centroids, ev.Problem = e.onMeans(ctx, v, ev.NeedsCentroids())
 	}
 	ev.Failed = e.votes.Failed()
 	ev.HasChanged = e.votes.Changed(v)
@@ -77,7 +77,7 @@ func (e *Evaluator) onLabelled(ctx context.Context, ev *validation.Evidence) {
 	v := ev.View
 	mine, others := e.Labelled()
 	labelled := slices.Concat(others, mine)
-	var q collect.Questions
+	var q collect.Query
 	features, answers := make([]api.Features, len(labelled)), make([]string, len(labelled))
 	for k, row := range labelled {
 		features[k].ByName, answers[k] = row.Features, row.Label
@@ -102,7 +102,7 @@ func (e *Evaluator) onLabelled(ctx context.Context, ev *validation.Evidence) {
 		switch {
 		case math.IsNaN(row.Number):
 		case k < len(others):
-			ev.Taught = append(ev.Taught, row)
+			ev.PeerLabelled = append(ev.PeerLabelled, row)
 		default:
 			if row.TableRow < 0 {
 				persons.setCase(&row, q.Names, func(j int) string { return cellOf(q.Values[k][j]) })
@@ -116,7 +116,7 @@ func (e *Evaluator) onLabelled(ctx context.Context, ev *validation.Evidence) {
 // askLabelled returns the votes on labelled rows, whose features and keys are in all. Only models on this machine are
 // asked about a local row.
 func (e *Evaluator) askLabelled(
-	ctx context.Context, v *team.View, all collect.Questions, rows []LabelledRow,
+	ctx context.Context, v *team.View, all collect.Query, rows []LabelledRow,
 ) [][]vote.Ballot {
 	ctx = team.WithContentKind(ctx, api.SentLabelled)
 	votes := make([][]vote.Ballot, len(rows))
@@ -127,10 +127,10 @@ func (e *Evaluator) askLabelled(
 				indexes = append(indexes, k)
 			}
 		}
-		q := collect.Questions{Name: name, Rows: all.Rows, Keys: table.Pick(all.Keys, indexes)}
+		q := collect.Query{Name: name, Rows: all.Rows, Keys: table.Pick(all.Keys, indexes)}
 		q.Values = table.Pick(all.Values, indexes)
-		q.Answerers = func(m *team.Member) []*team.Member {
-			answerers, _ := collect.Answerers(v, m, isLocal || e.Here || v.IsShutOut(m))
+		q.VoteSources = func(m *team.Member) []*team.Member {
+			answerers, _ := collect.VoteSources(v, m, isLocal || e.Here || v.IsShutOut(m))
 			return answerers
 		}
 		for i, ballots := range e.votes.Ask(ctx, v, q) {
@@ -167,7 +167,7 @@ func (e *Evaluator) sentRows(ev *validation.Evidence, finder *heldout.Finder, as
 			b := &votes[k][j]
 			// m says only that it was trained on some of the rows. If it has this node's table, isOwnRow tells which ones, so
 			// drop that claim and let OriginOf decide below.
-			if b.Origin == vote.KnowsPart && m.Match >= team.SameGroups && m.Match != team.SameIDs && anyFound {
+			if b.Origin == vote.PartlyTrained && m.Match >= team.SameCentroids && m.Match != team.SameIDs && anyFound {
 				b.Origin = vote.NewRow
 			}
 			if j == 0 { // this node: the row is its own if its table has it, or its model recognises it as a training row
@@ -189,7 +189,7 @@ func (e *Evaluator) sentRows(ev *validation.Evidence, finder *heldout.Finder, as
 func (e *Evaluator) newRows(v *team.View, asked input.Rows, answers []string, inTable []int, votes [][]vote.Ballot) []validation.Row {
 	groups := make([]int, len(inTable))
 	for k, row := range inTable {
-		groups[k] = e.groups.Of(row)
+		groups[k] = e.groups.ClusterOf(row)
 	}
 	all := make([]validation.Row, len(votes))
 	for k, location := range v.Similarity().Locate(asked, groups) {

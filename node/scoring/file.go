@@ -34,7 +34,7 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 	o.WaitAll, o.OutOfFold = true, true
 	result := e.resultFor(v)
 	result.Thresholds, _ = o.Threshold.For(v.Labels) // a round has the error as a note
-	board, finder, isOwn := result.NewBoard(o.Method, o.For), &heldout.Finder{}, v.Schema == v.Self.Profile
+	board, finder, isOwn := result.NewLeaderboardBuilder(o.Method, o.For), &heldout.Finder{}, v.Schema == v.Self.Profile
 	if isOwn { // false if the model is a saved ensemble (team.Packed), which has no training table to search
 		finder = e.HeldOut.NewFinder()
 	}
@@ -67,11 +67,11 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 		}
 		more := e.sentRows(&board.Evidence, finder, part.Rows, part.Truth, votes)
 		for k := range more {
-			persons.setCase(&more[k], part.Names, func(j int) string { return table.Spell(part.Cells[k][j]) })
+			persons.setCase(&more[k], part.Names, func(j int) string { return table.FormatRaw(part.Cells[k][j]) })
 		}
 		total += len(more)
 		unreadable += part.Unreadable
-		more = slices.DeleteFunc(more, func(row validation.Row) bool { return row.Answer == "" })
+		more = slices.DeleteFunc(more, func(row validation.Row) bool { return row.Target == "" })
 		waiting, answered = append(waiting, more...), answered+len(more)
 	}
 	if answered == 0 {
@@ -103,7 +103,7 @@ func (e *Evaluator) isMostlyLabelled(part *input.Chunk) bool {
 		unmatched[collect.Hash(row.Features)]++
 	}
 	for k := 0; k < part.Len() && len(unmatched) > 0; k++ {
-		if key := collect.Hash(part.Known(k)); unmatched[key] > 0 {
+		if key := collect.Hash(part.ValuesByName(k)); unmatched[key] > 0 {
 			unmatched[key]--
 			matches++
 		}
@@ -142,7 +142,7 @@ func (e *Evaluator) resultFor(v *team.View) *validation.Result {
 
 // addFile adds a batch of a test file's rows to the leaderboard, and saves what they show about each member's leakage (see
 // validation.FileResult). If that differs from what was saved before, the validation runs again.
-func (e *Evaluator) addFile(ctx context.Context, board *validation.Board, rows []validation.Row) {
+func (e *Evaluator) addFile(ctx context.Context, board *validation.LeaderboardBuilder, rows []validation.Row) {
 	if board.NeedsBaseline(rows) {
 		board.Baseline, _ = e.baseline(ctx, board.View) // on error, this node's model serves as the baseline
 	}
@@ -158,7 +158,7 @@ func (e *Evaluator) addFile(ctx context.Context, board *validation.Board, rows [
 }
 
 // saveSwaps saves whose classes the whole test file shows to be swapped. If that is news, the validation runs again.
-func (e *Evaluator) saveSwaps(board *validation.Board) {
+func (e *Evaluator) saveSwaps(board *validation.LeaderboardBuilder) {
 	e.updateResults(func(kept *results) {
 		if swaps := board.UpdateSwaps(kept.Swaps); !maps.Equal(swaps, kept.Swaps) {
 			kept.Swaps = swaps

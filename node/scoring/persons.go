@@ -33,7 +33,7 @@ func (p *personGroups) setCase(row *validation.Row, columns input.Names, cell fu
 		return
 	}
 	isNew := row.TableRow < 0 && !row.Votes[0].Origin.MayBeTrainingRow()
-	if isNew && row.Answer != "" && p.table.HasPerson(id) {
+	if isNew && row.Target != "" && p.table.HasPerson(id) {
 		p.known++
 	}
 	if p.numbers[id] == 0 {
@@ -62,5 +62,5 @@ func cellOf(v table.Value) string {
 	if v.HasOriginal() && !v.IsUnknown() {
 		return v.Original()
 	}
-	return table.Spell(v)
+	return table.FormatRaw(v)
 }

@@ -35,18 +35,18 @@ func (e *Evaluator) onTable(ctx context.Context, v *team.View) ([]validation.Row
 		inTable = e.HeldOut.SortByKey(baseline.Rows)
 	}
 	inTable = inTable[:min(len(inTable), maxTableRows)]
-	q := collect.Questions{Name: "table", Rows: e.tableRows(v, inTable), Keys: e.HeldOut.Keys(inTable)}
+	q := collect.Query{Name: "table", Rows: e.tableRows(v, inTable), Keys: e.HeldOut.Keys(inTable)}
 	q.HeldOut = func(ctx context.Context, m *team.Member) ([]ml.Prediction, error) {
 		return e.HeldOut.Of(ctx, m, inTable)
 	}
-	q.Answerers = func(m *team.Member) []*team.Member {
+	q.VoteSources = func(m *team.Member) []*team.Member {
 		switch {
 		case m.HasOurFolds() && m.LentInUse != nil && m.LentInUse.Table.HeldOut != nil:
 			return []*team.Member{m}
 		case m.HasOurFolds():
-			return []*team.Member{m.AnsweredBy(nil)}
-		case m.HasLentModel() && validation.OnTable(m) == vote.OtherRows:
-			return []*team.Member{m.AnsweredBy(m.Lent)}
+			return []*team.Member{m.VotingWith(nil)}
+		case m.HasLentModel() && validation.OriginOnTrainingRows(m) == vote.OtherRows:
+			return []*team.Member{m.VotingWith(m.Lent)}
 		}
 		return nil
 	}
@@ -62,7 +62,9 @@ func (e *Evaluator) onTable(ctx context.Context, v *team.View) ([]validation.Row
 // needsTable reports whether the validation needs out-of-fold predictions for this node's table now: for a regression's prediction
 // interval, or to compute the weight of a teammate. If this node's model has none, a built-in model is cross-validated instead.
 func needsTable(v *team.View) bool {
-	isEvaluated := func(m *team.Member) bool { return m.CanVote() && (m.Match < team.SameOrder || !v.Self.IsFitting()) }
+	isEvaluated := func(m *team.Member) bool {
+		return m.CanVote() && (m.Match < team.SameOrder || !v.Self.IsCrossValidating())
+	}
 	return v.Self.Number != nil || slices.ContainsFunc(v.Voters[1:], isEvaluated)
 }
 
@@ -72,10 +74,10 @@ func needsTable(v *team.View) bool {
 func (e *Evaluator) onMeans(ctx context.Context, v *team.View, needs map[*team.Member]bool) ([]validation.Row, error) {
 	answerers := func(m *team.Member) []*team.Member {
 		switch {
-		case m.HasLentModel() && (needs[m] || validation.OnTable(m) == vote.OtherRows):
-			return []*team.Member{m.AnsweredBy(m.Lent)}
+		case m.HasLentModel() && (needs[m] || validation.OriginOnTrainingRows(m) == vote.OtherRows):
+			return []*team.Member{m.VotingWith(m.Lent)}
 		case needs[m] && m.MaxRows == 0 && !m.TakesFile() && !(v.Self.MembersOnly && v.IsShutOut(m)):
-			return []*team.Member{m.AnsweredBy(nil)}
+			return []*team.Member{m.VotingWith(nil)}
 		}
 		return nil
 	}
@@ -87,7 +89,7 @@ func (e *Evaluator) onMeans(ctx context.Context, v *team.View, needs map[*team.M
 	if err != nil {
 		return nil, err
 	}
-	q := collect.Questions{Name: "means", Answerers: answerers}
+	q := collect.Query{Name: "means", VoteSources: answerers}
 	q.Rows = e.asQuestions(v, e.groupColumns, e.groups.Same, len(e.groups.Rows), e.meanOf)
 	for _, mean := range q.Values {
 		q.Keys = append(q.Keys, collect.Hash(mean))
@@ -109,7 +111,7 @@ func (e *Evaluator) onMeans(ctx context.Context, v *team.View, needs map[*team.M
 			return nil, err
 		}
 		for j := range votes[k] {
-			votes[k][j].Origin = vote.GroupMean
+			votes[k][j].Origin = vote.Centroid
 		}
 	}
 	means := e.ownRows(v, rows, inTable, votes)
@@ -122,9 +124,9 @@ func (e *Evaluator) onMeans(ctx context.Context, v *team.View, needs map[*team.M
 // onLentMeans collects votes for members that lent only their answers, in case they cannot be asked about this node's
 // cluster means. Lent predictions include one for each of the lender's own cluster means; a row gets that of the nearest mean.
 func (e *Evaluator) onLentMeans(ctx context.Context, v *team.View, needs map[*team.Member]bool, rows input.Rows, inTable []int) [][]vote.Ballot {
-	q := collect.Questions{Name: "lent means", Rows: rows, Keys: e.HeldOut.Keys(inTable)}
-	q.Answerers = func(m *team.Member) []*team.Member {
-		if rough := m.ByNearestGroup(); rough != nil && needs[m] {
+	q := collect.Query{Name: "lent means", Rows: rows, Keys: e.HeldOut.Keys(inTable)}
+	q.VoteSources = func(m *team.Member) []*team.Member {
+		if rough := m.ByNearestCentroid(); rough != nil && needs[m] {
 			return []*team.Member{rough}
 		}
 		return nil
@@ -138,7 +140,7 @@ func (e *Evaluator) meanOf(group int) ml.Row {
 
 // groupOf returns the cluster that a training row belongs to, or the nearest cluster if it belongs to none.
 func (e *Evaluator) groupOf(row int) int {
-	if group := e.groups.Of(row); group >= 0 || e.groups == nil {
+	if group := e.groups.ClusterOf(row); group >= 0 || e.groups == nil {
 		return group
 	}
 	return e.groups.Nearest(e.groupColumns, e.Table.Row(row))
@@ -149,7 +151,7 @@ func (e *Evaluator) groupOf(row int) int {
 func (e *Evaluator) ownRows(v *team.View, asked input.Rows, inTable []int, votes [][]vote.Ballot) []validation.Row {
 	answers := make([]string, len(inTable))
 	for k, row := range inTable {
-		answers[k] = e.Table.Answer(row)
+		answers[k] = e.Table.TargetText(row)
 	}
 	all := e.newRows(v, asked, answers, inTable, votes)
 	for k, row := range inTable {

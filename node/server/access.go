@@ -151,6 +151,6 @@ func (s *Server) viewFor(c *gin.Context, v *team.View) *team.View {
 // are not counted.
 func (s *Server) CountSent(c *gin.Context, what string, n int) {
 	if !s.HasPassword(c.Request) {
-		s.Sent.Add(privacy.Strangers, what, n)
+		s.Sent.Add(privacy.Guests, what, n)
 	}
 }

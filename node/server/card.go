@@ -12,7 +12,7 @@ import (
 
 // card serves GET /card, the model card: its features and classes. Clients without the password get it redacted.
 func (s *Server) card(c *gin.Context) (any, error) {
-	v := s.viewFor(c, s.Team.Now())
+	v := s.viewFor(c, s.Team.CurrentView())
 	card, isOwner := v.Self.Card.Card, s.HasPassword(c.Request)
 	whole := isOwner && !c.Request.URL.Query().Has("told") // ?told asks for the redacted card: the web UI sends rows built from it to members
 	if v.Schema != v.Self.Profile {
@@ -29,10 +29,10 @@ func (s *Server) card(c *gin.Context) (any, error) {
 	reply := api.Card{Name: s.Team.Folder.Name(), Version: s.Version, For: v.Asked.For, Card: card.ForDisplay(), Classes: v.Labels}
 	reply.Role, reply.ID = v.Role, v.Self.IDColumn()
 	reply.External = v.Asked.HasExternalVoter()
-	reply.Columnar = !card.IsPictures()
+	reply.Columnar = !card.IsImageModel()
 	reply.ColumnarTable = reply.Columnar
 	reply.Here, reply.Choice = s.Here, v.Asked.OwnValidation.Choice != ""
-	if isOwner && !card.IsPictures() { // clients without the password must not learn other members' columns
+	if isOwner && !card.IsImageModel() { // clients without the password must not learn other members' columns
 		reply.Others = othersColumns(v.Asked)
 	}
 	s.CountSent(c, api.SentCards, 1)

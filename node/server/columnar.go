@@ -52,7 +52,7 @@ func (s *Server) columnarRows(c *gin.Context, v *team.View) (q api.Question, ask
 		return q, asked, err
 	}
 	switch {
-	case v.Schema.IsPictures() || q.Why:
+	case v.Schema.IsImageModel() || q.Why:
 		return q, asked, errors.New("the columnar format is not for images or why: send JSON")
 	case meta.Names == nil:
 		features := make([]api.Features, len(rows))

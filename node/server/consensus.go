@@ -18,7 +18,7 @@ import (
 
 // consensus serves /consensus: the ensemble prediction, with every vote.
 func (s *Server) consensus(c *gin.Context) (any, error) {
-	v := s.viewFor(c, s.Team.Now()).Asked
+	v := s.viewFor(c, s.Team.CurrentView()).Asked
 	q, rows, err := s.questionRows(c, v)
 	if err != nil {
 		return nil, err
@@ -75,7 +75,7 @@ func (s *Server) AwaitWeights(c *gin.Context, o *consensus.Options) *team.View {
 	if o.MinTimeout > 0 && usesWeights(o) && s.HasPassword(c.Request) {
 		s.Await(c, patientFoldsTimeout, func(v *team.View) bool {
 			// In a class, some student is always cross-validating.
-			isFitting := v.Self.IsFitting() || !o.Here && v.Role == "" && v.AnyIsFitting()
+			isFitting := v.Self.IsCrossValidating() || !o.Here && v.Role == "" && v.AnyIsCrossValidating()
 			return v.Measured || len(v.Voters) == 1 || !isFitting
 		})
 	}
@@ -107,7 +107,7 @@ func usesWeights(o *consensus.Options) bool { return o.Method != api.Majority &&
 // when a request needs them. It does not wait for classmates to finish cross-validating, because in a class there is always
 // one who has not.
 func (s *Server) awaitStudentsEvaluation(c *gin.Context, v *team.View, o *consensus.Options) *team.View {
-	if s.Team.Now().Role != api.Student || o.Unlisted {
+	if s.Team.CurrentView().Role != api.Student || o.Unlisted {
 		return v
 	}
 	return s.awaitEvaluation(c, o, weightsTimeout, func(v *team.View) bool {
@@ -134,7 +134,7 @@ func (s *Server) consensusTable(c *gin.Context) (any, error) {
 	if err := s.checkLinks(c, table.Pictures); err != nil {
 		return nil, err
 	}
-	if err := s.shrinkPictures(c, table.Pictures); err != nil {
+	if err := s.shrinkImages(c, table.Pictures); err != nil {
 		return nil, err
 	}
 	maxBytes := maxTableReply

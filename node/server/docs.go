@@ -30,7 +30,7 @@ func (s *Server) addDocs() {
 		s.CountSent(c, api.SentCards, 1)
 		mu.Lock()
 		defer mu.Unlock()
-		card := s.Team.Now().Self.ForDisplay()
+		card := s.Team.CurrentView().Self.ForDisplay()
 		if document != nil && reflect.DeepEqual(card, shown) {
 			return document, nil
 		}

@@ -37,12 +37,12 @@ func sendEvent(c *gin.Context, name string, body any) {
 // events streams the members, the weights, the recent rounds and the feeds of the add-ons to the web UI. It checks for changes
 // once a second.
 func (s *Server) events(c *gin.Context) (any, error) {
-	s.Team.Cluster.Wake() // whoever opens the web UI expects to see the members that are back
+	s.Team.Cluster.RedialSoon() // whoever opens the web UI expects to see the members that are back
 	core := func(ctx context.Context, send func(string, any) bool) {
 		for tick := time.Tick(time.Second); ctx.Err() == nil; {
 			send("members", s.Members(ctx))
 			send("weights", s.weightsForPage(c))
-			if rounds := s.Recent.List(s.Team.Now(), 20); len(rounds) > 0 {
+			if rounds := s.Recent.List(s.Team.CurrentView(), 20); len(rounds) > 0 {
 				send("rounds", rounds)
 			}
 			select {
@@ -96,7 +96,7 @@ func (s *Server) monitor(c *gin.Context) (any, error) {
 // weightsForPage returns what GET /weights does. In a class it returns the current weights without calling Await, which would
 // start an evaluation just because the web UI is open.
 func (s *Server) weightsForPage(c *gin.Context) any {
-	v := s.Team.Now()
+	v := s.Team.CurrentView()
 	if v.Role == "" {
 		weights, _ := s.weights(c)
 		return weights

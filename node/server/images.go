@@ -22,9 +22,9 @@ import (
 )
 
 const (
-	maxPictureBody = images.MaxBytes + 64<<10 // an image plus the other form fields
-	pictureTimeout = time.Minute              // uploads from phones are slow
-	maxFormParts   = 100
+	maxImageBody = images.MaxBytes + 64<<10 // an image plus the other form fields
+	imageTimeout = time.Minute              // uploads from phones are slow
+	maxFormParts = 100
 )
 
 const howToAsk = "this team classifies images. Send one: caucus consensus rose.jpg, or curl -F file=@rose.jpg"
@@ -33,14 +33,14 @@ func isQuestion(c *gin.Context) bool {
 	return c.FullPath() == "/consensus" || strings.HasSuffix(c.FullPath(), "/predict")
 }
 
-// isPictureForm reports whether the request uploads images for prediction as a multipart form.
-func (s *Server) isPictureForm(c *gin.Context) bool {
-	return c.ContentType() == gin.MIMEMultipartPOSTForm && isQuestion(c) && s.Team.Now().Schema.IsPictures()
+// isImageForm reports whether the request uploads images for prediction as a multipart form.
+func (s *Server) isImageForm(c *gin.Context) bool {
+	return c.ContentType() == gin.MIMEMultipartPOSTForm && isQuestion(c) && s.Team.CurrentView().Schema.IsImageModel()
 }
 
-// readPictureForm reads a multipart form with images. Unlike ParseMultipartForm, it never writes a file.
-func (s *Server) readPictureForm(c *gin.Context) (q api.Question, err error) {
-	if c.Request.ContentLength > maxPictureBody {
+// readImageForm reads a multipart form with images. Unlike ParseMultipartForm, it never writes a file.
+func (s *Server) readImageForm(c *gin.Context) (q api.Question, err error) {
+	if c.Request.ContentLength > maxImageBody {
 		return q, problem(http.StatusRequestEntityTooLarge, "cannot use the image: "+images.ErrTooLarge.Error())
 	}
 	given := c.Request.URL.Query()
@@ -71,10 +71,10 @@ func (s *Server) readPictureForm(c *gin.Context) (q api.Question, err error) {
 	return q, cmp.Or(err, s.MergeOptions(&q.Options, given))
 }
 
-// pictureRows reads rows that have one value each, the image.
-func (s *Server) pictureRows(c *gin.Context, v *team.View, features []api.Features) (input.Rows, error) {
-	if len(features) > input.MaxPictures {
-		return input.Rows{}, fmt.Errorf("%d images are too many: send at most %d at once", len(features), input.MaxPictures)
+// imageRows reads rows that have one value each, the image.
+func (s *Server) imageRows(c *gin.Context, v *team.View, features []api.Features) (input.Rows, error) {
+	if len(features) > input.MaxImages {
+		return input.Rows{}, fmt.Errorf("%d images are too many: send at most %d at once", len(features), input.MaxImages)
 	}
 	var cells []string
 	for _, f := range features {
@@ -87,11 +87,11 @@ func (s *Server) pictureRows(c *gin.Context, v *team.View, features []api.Featur
 	if err := s.checkLinks(c, cells); err != nil {
 		return input.Rows{}, err
 	}
-	ctx := images.For(c.Request.Context(), v.Schema.Card.Card)
+	ctx := images.WithEmbeddingOf(c.Request.Context(), v.Schema.Card.Card)
 	if !s.HasPassword(c.Request) {
 		ctx = images.Untrusted(ctx)
 	}
-	asked, problems := input.FromPictures(ctx, cells, v.NeedsPixels())
+	asked, problems := input.FromImages(ctx, cells, v.NeedsPixels())
 	if i := slices.IndexFunc(problems, func(err error) bool { return err != nil }); i >= 0 {
 		return asked, fmt.Errorf("cannot use image %d: %w", i+1, problems[i])
 	}
@@ -106,8 +106,8 @@ func (s *Server) checkLinks(c *gin.Context, cells []string) error {
 	return nil
 }
 
-// shrinkPictures downscales the images of a client without the password, in place, and limits their total size.
-func (s *Server) shrinkPictures(c *gin.Context, cells []string) (err error) {
+// shrinkImages downscales the images of a client without the password, in place, and limits their total size.
+func (s *Server) shrinkImages(c *gin.Context, cells []string) (err error) {
 	if s.HasPassword(c.Request) {
 		return nil
 	}

@@ -148,7 +148,7 @@ func (s *Server) modelInfo(c *gin.Context) (any, error) {
 	if err := s.knowsModel(c.Param("model")); err != nil {
 		return nil, err
 	}
-	v := s.viewFor(c, s.Team.Now())
+	v := s.viewFor(c, s.Team.CurrentView())
 	s.CountSent(c, api.SentCards, 1)
 	var inputs []tensorInfo
 	for _, column := range v.Schema.Columns {
@@ -177,7 +177,7 @@ func (s *Server) infer(c *gin.Context) (any, error) {
 	if err := DecodeJSON(c, &request); err != nil {
 		return nil, err
 	}
-	v := s.viewFor(c, s.Team.Now())
+	v := s.viewFor(c, s.Team.CurrentView())
 	features, err := rowsOf(request.Inputs, v.Schema.Columns)
 	if err != nil {
 		return nil, err

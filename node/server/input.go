@@ -36,7 +36,7 @@ func (s *Server) questionRows(c *gin.Context, v *team.View) (q api.Question, ask
 	case q.Features != nil:
 		q.Features.SetOriginals(q.Originals)
 		features = []api.Features{*q.Features}
-	case len(q.Instances) == 0 && v.Schema.IsPictures():
+	case len(q.Instances) == 0 && v.Schema.IsImageModel():
 		return q, asked, errors.New(howToAsk)
 	case len(q.Instances) == 0:
 		return q, asked, errors.New("the request has no feature values: " + example(v.Self.Card.Card))
@@ -46,7 +46,7 @@ func (s *Server) questionRows(c *gin.Context, v *team.View) (q api.Question, ask
 		asked.MarkAsList(features)
 	}
 	asked.Notes = append(asked.Notes, q.Notes...)
-	if err == nil && q.Why && !asked.ArePictures() && asked.Size(0) > maxPublicWhyBytes && !s.HasPassword(c.Request) {
+	if err == nil && q.Why && !asked.AreImages() && asked.Size(0) > maxPublicWhyBytes && !s.HasPassword(c.Request) {
 		err = fmt.Errorf("without the password, this row is too large to explain: send at most %d KB, or leave out why", maxPublicWhyBytes>>10)
 	}
 	return q, asked, err
@@ -54,8 +54,8 @@ func (s *Server) questionRows(c *gin.Context, v *team.View) (q api.Question, ask
 
 // readQuestion reads a prediction request from the URL, a form or a JSON body. Options in the URL apply in all three cases.
 func (s *Server) readQuestion(c *gin.Context, v *team.View) (q api.Question, err error) {
-	if s.isPictureForm(c) {
-		return s.readPictureForm(c)
+	if s.isImageForm(c) {
+		return s.readImageForm(c)
 	}
 	given := c.Request.URL.Query()
 	body, err := readBody(c)
@@ -95,8 +95,8 @@ func (s *Server) readQuestion(c *gin.Context, v *team.View) (q api.Question, err
 
 // Rows converts a request's features to rows. It limits their number.
 func (s *Server) Rows(c *gin.Context, v *team.View, features []api.Features) (input.Rows, error) {
-	if v.Schema.IsPictures() {
-		return s.pictureRows(c, v, features)
+	if v.Schema.IsImageModel() {
+		return s.imageRows(c, v, features)
 	}
 	if err := s.admitTable(c, v, len(features), namesIn(features)); err != nil {
 		return input.Rows{}, err

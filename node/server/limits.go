@@ -34,7 +34,7 @@ func (s *Server) limit(c *gin.Context) {
 	var cost int64
 	if !s.HasPassword(c.Request) {
 		maxBytes, timeout = maxPublicBody, bodyTimeout
-		if s.Team.Now().MayBeBusy() { // else spare the copy of the request
+		if s.Team.CurrentView().MayBeBusy() { // else spare the copy of the request
 			c.Request = c.Request.WithContext(queue.AsGuest(c.Request.Context()))
 		}
 		budget = s.guestBytes
@@ -43,8 +43,8 @@ func (s *Server) limit(c *gin.Context) {
 	} else if maxUpload := s.maxUpload(c); maxUpload > 0 && s.IsLocal(c.Request) {
 		maxBytes, timeout = maxUpload, time.Hour
 	}
-	if size != 0 && s.isPictureForm(c) {
-		maxBytes, timeout, wait = maxPictureBody, pictureTimeout, replyTimeout
+	if size != 0 && s.isImageForm(c) {
+		maxBytes, timeout, wait = maxImageBody, imageTimeout, replyTimeout
 		cost = slot
 	}
 	if cost > 0 {
@@ -70,7 +70,7 @@ func (s *Server) limit(c *gin.Context) {
 // guestCost returns how many bytes of Server.guestBytes a request takes.
 func (s *Server) guestCost(c *gin.Context) int64 {
 	size := c.Request.ContentLength
-	mayBePicture := (size > 0 || isQuestion(c)) && s.Team.Now().Schema.IsPictures()
+	mayBePicture := (size > 0 || isQuestion(c)) && s.Team.CurrentView().Schema.IsImageModel()
 	if size < 0 || size >= slot || mayBePicture { // a 40-byte image can have millions of pixels
 		return slot
 	}

@@ -148,7 +148,7 @@ func newMetrics(s *Server) *metrics {
 	for _, status := range roundStatuses {
 		m.rounds.WithLabelValues(status)
 	}
-	votes := prometheus.CollectorFunc(func(values chan<- prometheus.Metric) { m.collectVotes(s.Team.Now(), values) })
+	votes := prometheus.CollectorFunc(func(values chan<- prometheus.Metric) { m.collectVotes(s.Team.CurrentView(), values) })
 	joined := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: joinedMetric.Name, Help: joinedMetric.Help}, s.joined)
 	m.registry.MustRegister(m.requests, m.durations, m.rounds, roundSeconds, votes, joined,
 		prometheus.CollectorFunc(s.gauges), prometheus.CollectorFunc(s.gossipCounters),
@@ -211,10 +211,10 @@ func (s *Server) queueMetrics(values chan<- prometheus.Metric) {
 // gauges reads the gauges at each scrape.
 func (s *Server) gauges(values chan<- prometheus.Metric) {
 	values <- buildMetric.sample(prometheus.GaugeValue, 1, s.Version)
-	for state, n := range countMembers(s.Team.Now()) {
+	for state, n := range countMembers(s.Team.CurrentView()) {
 		values <- membersMetric.sample(prometheus.GaugeValue, n, state)
 	}
-	for _, m := range s.Team.Now().MeanWeights().Members {
+	for _, m := range s.Team.CurrentView().MeanWeights().Members {
 		values <- weightMetric.sample(prometheus.GaugeValue, m.Weight, m.Name)
 		if m.Error > 0 {
 			values <- errorMetric.sample(prometheus.GaugeValue, m.Error, m.Name)

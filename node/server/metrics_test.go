@@ -59,7 +59,7 @@ func TestServedMetricsAreDocumented(t *testing.T) { simulation.Run(t, testServed
 
 func testServedMetricsAreDocumented(t *simulation.T) {
 	n := start(t, node.Config{Name: "ana"})
-	_, password, _ := strings.Cut(n.PageLink(), "#password=")
+	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
 	ask(t, n, "GET", "/consensus?Age=60", "")
 	ask(t, n, "GET", "/weights", "", "Authorization: Bearer "+password) // waits for the weights
 	_, text := ask(t, n, "GET", "/metrics", "", "Authorization: Bearer "+password)

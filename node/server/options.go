@@ -49,7 +49,7 @@ func (s *Server) ParseOptions(c *gin.Context, given *api.Options, query url.Valu
 	if given.Wait != "" && given.Wait != "all" {
 		return o, fmt.Errorf("wait=%s is unknown: leave it out, or use wait=all", given.Wait)
 	}
-	v := s.viewFor(c, s.Team.Now()).Asked // so a client without the password cannot probe for hidden members
+	v := s.viewFor(c, s.Team.CurrentView()).Asked // so a client without the password cannot probe for hidden members
 	if err := v.CheckWeights(given.Weights); err != nil {
 		return o, fmt.Errorf("weights: %w", err)
 	}
@@ -72,7 +72,7 @@ func (s *Server) setClassShares(v *team.View, o *consensus.Options) error {
 	}
 	o.Threshold.Classes = map[string]float64{}
 	for class, share := range s.ClassShares {
-		if l := v.LabelOf(class); l >= 0 {
+		if l := v.ClassIndex(class); l >= 0 {
 			o.Threshold.Classes[v.Labels[l]] += share
 		}
 	}

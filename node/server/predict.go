@@ -16,7 +16,7 @@ import (
 
 // predict serves /predict: the prediction of one model.
 func (s *Server) predict(c *gin.Context) (any, error) {
-	v := s.viewFor(c, s.Team.Now())
+	v := s.viewFor(c, s.Team.CurrentView())
 	q, rows, err := s.questionRows(c, v)
 	if err != nil {
 		return nil, err

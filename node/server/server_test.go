@@ -157,7 +157,7 @@ func testResponseStatusAndContentType(t *simulation.T) {
 	if err := os.Rename(filepath.Join(root, "nodes", "ana"), filepath.Join(root, "gone")); err != nil { // ana cannot write down the new token
 		t.Fatal(err)
 	}
-	_, password, _ := strings.Cut(ana.PageLink(), "#password=")
+	_, password, _ := strings.Cut(ana.WebUILink(), "#password=")
 	for _, c := range []struct {
 		method, path, accept string
 		status               int

@@ -21,7 +21,7 @@ import (
 
 func (s *Server) members(c *gin.Context) (any, error) {
 	if s.Team.Cluster.Joining().IsPending {
-		s.Team.Cluster.Nudge() // the user may be checking whether the join has worked
+		s.Team.Cluster.RedialOnRequest() // the user may be checking whether the join has worked
 	}
 	return s.Members(c.Request.Context()), nil
 }
@@ -29,9 +29,9 @@ func (s *Server) members(c *gin.Context) (any, error) {
 func (s *Server) remove(c *gin.Context) (any, error) {
 	var options api.RemoveOptions
 	_ = DecodeJSON(c, &options) // clients of earlier releases may send any body, or none
-	before := s.Team.Now()
+	before := s.Team.CurrentView()
 	for _, m := range before.Members {
-		if m.Name == c.Param("name") && m.IsMailed() && !s.Team.Cluster.Knows(m.ID) {
+		if m.Name == c.Param("name") && m.IsMailed() && !s.Team.Cluster.IsKnownMember(m.ID) {
 			return nil, fmt.Errorf("%s votes from a model file. %w", m.Name, advice.RemoveModelFile)
 		}
 	}
@@ -54,7 +54,7 @@ func (s *Server) remove(c *gin.Context) (any, error) {
 	if options.KeepOffline {
 		s.addKept(&reply)
 	}
-	for _, m := range s.Team.Now().Members {
+	for _, m := range s.Team.CurrentView().Members {
 		if m.IsMailed() && (m.ID == removed.ID || before.Member(m.ID) == nil) {
 			reply.Note = fmt.Sprintf("The exported model file of %s still votes on your node, until you remove it.", m.Name)
 		}
@@ -110,12 +110,12 @@ func (s *Server) leave(c *gin.Context) (any, error) {
 }
 
 func (s *Server) rounds(*gin.Context) (any, error) {
-	return s.Recent.List(s.Team.Now(), consensus.MaxRounds), nil
+	return s.Recent.List(s.Team.CurrentView(), consensus.MaxRounds), nil
 }
 
 // compare waits briefly for a running evaluation, which finds swapped classes. A student's node does not start one for that.
 func (s *Server) compare(c *gin.Context) (any, error) {
-	v := s.Team.Now()
+	v := s.Team.CurrentView()
 	if v.Role != api.Student {
 		v = s.Await(c, weightsTimeout, func(v *team.View) bool { return v.Measured })
 	}

@@ -20,8 +20,8 @@ import (
 
 // Topics of the requests that members send each other.
 var (
-	topicVote    = cluster.Topic{Name: "vote", Question: askedRows, Answer: givenVotes, Drained: true}    // format: see wire.go
-	topicPredict = cluster.Topic{Name: "predict", Question: askedRows, Answer: givenVotes, Drained: true} // the name of topicVote in release 0.1.0
+	topicVote    = cluster.Topic{Name: "vote", Request: askedRows, Reply: givenVotes, Drained: true}    // format: see wire.go
+	topicPredict = cluster.Topic{Name: "predict", Request: askedRows, Reply: givenVotes, Drained: true} // the name of topicVote in release 0.1.0
 )
 
 func askedRows(ctx context.Context, body []byte) (string, int) {
@@ -42,8 +42,8 @@ const (
 
 // Timeout returns how long to wait for the slowest voter to predict the given number of rows.
 func (v *View) Timeout(rows int) time.Duration {
-	if v.Schema.IsPictures() && v.NeedsPixels() {
-		return max(v.timeout, pictureTimeout(rows))
+	if v.Schema.IsImageModel() && v.NeedsPixels() {
+		return max(v.timeout, imageTimeout(rows))
 	}
 	return max(v.timeout, baseTimeout+time.Duration(rows)*timeoutPerRow)
 }
@@ -137,7 +137,7 @@ func originOf(p ml.Prediction) vote.Origin {
 	case p.HeldOut:
 		return vote.HeldOut
 	case p.KnowsPart:
-		return vote.KnowsPart
+		return vote.PartlyTrained
 	case p.Trained:
 		return vote.InSample
 	}
@@ -246,7 +246,7 @@ func (r *remote) encode(ctx context.Context, rows []ml.Row, timeout time.Duratio
 // which count all votes equally: a model that knows only one label then abstains, or it would distort their prediction.
 func (t *Team) voteHandler(unweighted bool) func(context.Context, identity.ID, []byte) ([]byte, error) {
 	return func(ctx context.Context, from identity.ID, question []byte) ([]byte, error) {
-		own := t.Now().Self
+		own := t.CurrentView().Self
 		q, err := decodeRequest(question)
 		rows := q.rows
 		switch {
@@ -258,7 +258,7 @@ func (t *Team) voteHandler(unweighted bool) func(context.Context, identity.ID, [
 			return EncodePredictions(abstain(len(rows), "it was trained only on the class "+own.Labels[0]+". Update your Caucus to count its vote")), nil
 		}
 		if notebook, ok := own.model.(ml.MarkerRestorer); ok {
-			if m := t.Now().Member(from); m != nil && m.Profile != nil && m.Format < 8 {
+			if m := t.CurrentView().Member(from); m != nil && m.Profile != nil && m.Format < 8 {
 				notebook.RestoreMarkers(rows)
 			}
 		}
@@ -276,7 +276,7 @@ func (t *Team) voteHandler(unweighted bool) func(context.Context, identity.ID, [
 			own.lookUp(from, rows, predictions)
 		}
 		own.redactReasons(own.model, predictions)
-		if m := t.Now().Member(from); m != nil && m.IsConverted() && m.Format < 4 {
+		if m := t.CurrentView().Member(from); m != nil && m.IsConverted() && m.Format < 4 {
 			for i := range predictions {
 				predictions[i].Number /= m.factor // releases before 0.4.0 expect their own unit; see cardFor
 			}

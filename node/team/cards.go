@@ -26,10 +26,10 @@ const cardsFile = "cards.json"
 var (
 	// topicCard requests a member's Card; the reply is a cardReply in JSON. Since 0.7.0 the request has the hash of the
 	// caller's Card.Groups.
-	topicCard = cluster.Topic{Name: "card", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentCards)}
+	topicCard = cluster.Topic{Name: "card", Request: cluster.SingleItem(api.SentNothing), Reply: cluster.SingleItem(api.SentCards)}
 	// topicMet lets a joining node wait until a member has received its model card. The member replies only then, with the
 	// number of online teammates whose cards it has, in JSON.
-	topicMet = cluster.Topic{Name: "met", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentNothing)}
+	topicMet = cluster.Topic{Name: "met", Request: cluster.SingleItem(api.SentNothing), Reply: cluster.SingleItem(api.SentNothing)}
 )
 
 // A cardReply is a member's Card. Groups makes up most of a card's size, so it is omitted (SameGroups) if the caller's own
@@ -74,8 +74,8 @@ func (t *Team) exchangeCards() {
 //   - Release 0.1.0 treats 007 and 7 as different labels, so it gets the labels in its own spelling.
 func (t *Team) cardFor(ctx context.Context, id identity.ID) Card {
 	program := t.Cluster.Program(id)
-	if t.Now().Self.IsPictures() && caucus.CompareVersions(program, picturesSince) < 0 {
-		return updateForPictures
+	if t.CurrentView().Self.IsImageModel() && caucus.CompareVersions(program, imagesSince) < 0 {
+		return updateForImages
 	}
 	since040 := caucus.CompareVersions(program, "0.4.0") >= 0
 	if caucus.CompareVersions(program, "0.7.0") >= 0 || since040 && !t.OwnCard().mayHaveEscapes() {
@@ -114,7 +114,7 @@ func (t *Team) cardFor(ctx context.Context, id identity.ID) Card {
 func (t *Team) fetchCard(ctx context.Context, m *Member) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	ownGroups, hash := encodeGroups(t.Now().Self.Card)
+	ownGroups, hash := encodeGroups(t.CurrentView().Self.Card)
 	answer, err := t.Cluster.Ask(ctx, m.ID, topicCard, hash)
 	if err != nil {
 		return err
@@ -169,7 +169,7 @@ func (t *Team) SetModel(m ml.Model) {
 
 // IsCardOutdated reports whether this node's published card differs from what its model reports now.
 func (t *Team) IsCardOutdated() bool {
-	own := t.Now().Self
+	own := t.CurrentView().Self
 	return !reflect.DeepEqual(t.UnredactedCard(own.model).Redacted(own.Least).Canonical(), own.Card.Card)
 }
 

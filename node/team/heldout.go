@@ -28,12 +28,14 @@ type LeakCheck struct {
 	Leak   string `json:"leak,omitempty"`   // LeakColumn or LeakFrozen; if set, the model has no out-of-fold predictions
 	Cells  string `json:"cells,omitempty"`  // hash of the columns that the model relies on
 
-	// IsUnfit means that the model fails on its own training rows, as if its scaler were missing. Since format 10.
+	// FailsSelfCheck means that the model fails on its own training rows, as if its scaler were missing. Since format 10.
 	IsUnfit bool `json:"unfit,omitempty"`
 }
 
-// IsUnfit reports whether m's model fails on its own training rows, and the user does not vouch for it.
-func (m *Member) IsUnfit() bool { return m.Profile != nil && m.LeakCheck.IsUnfit && !m.IsTrusted }
+// FailsSelfCheck reports whether m's model fails on its own training rows, and the user does not vouch for it.
+func (m *Member) FailsSelfCheck() bool {
+	return m.Profile != nil && m.LeakCheck.IsUnfit && !m.IsTrusted
+}
 
 // Values of LeakCheck.Leak: the ways in which the targets of held-out rows can leak into a model.
 const (
@@ -101,7 +103,7 @@ func (t *Team) OwnCard() Card {
 }
 
 // OutOfFold returns a copy of m for evaluation on rows with known targets. For rows that it was trained on, the copy
-// gives out-of-fold predictions (see LookUp). If its model fails, it returns an error instead of abstaining.
+// gives out-of-fold predictions (see OutOfFoldFunc). If its model fails, it returns an error instead of abstaining.
 func (m Member) OutOfFold() *Member {
 	m.outOfFold = true
 	if peer, ok := m.Model.(peerModel); ok {
@@ -110,15 +112,19 @@ func (m Member) OutOfFold() *Member {
 	return &m
 }
 
-// A LookUp keeps an evaluation fair: it flags the rows that this node's model was trained on, and replaces their
+// An OutOfFoldFunc keeps an evaluation fair: it flags the rows that this node's model was trained on, and replaces their
 // predictions with out-of-fold ones.
-type LookUp func(asker identity.ID, rows []ml.Row, predictions []ml.Prediction)
+type OutOfFoldFunc func(asker identity.ID, rows []ml.Row, predictions []ml.Prediction)
 
-// IsFitting reports whether the member is online and still computing its out-of-fold predictions.
-func (m *Member) IsFitting() bool { return m.Online && m.Profile != nil && m.Folds == FoldsSoon }
+// IsCrossValidating reports whether the member is online and still computing its out-of-fold predictions.
+func (m *Member) IsCrossValidating() bool {
+	return m.Online && m.Profile != nil && m.Folds == FoldsSoon
+}
 
-// AnyIsFitting reports whether any voter is still computing its out-of-fold predictions.
-func (v *View) AnyIsFitting() bool { return slices.ContainsFunc(v.Voters, (*Member).IsFitting) }
+// AnyIsCrossValidating reports whether any voter is still computing its out-of-fold predictions.
+func (v *View) AnyIsCrossValidating() bool {
+	return slices.ContainsFunc(v.Voters, (*Member).IsCrossValidating)
+}
 
 // SharesTable reports whether a teammate was trained on this node's table, and has or is computing out-of-fold predictions.
 func (v *View) SharesTable() bool {
@@ -128,5 +134,5 @@ func (v *View) SharesTable() bool {
 // awaitsFolds reports whether a voter with this node's table is still cross-validating, so that the vote weights will
 // change.
 func (v *View) awaitsFolds() bool {
-	return v.SharesTable() && slices.ContainsFunc(v.Voters, func(m *Member) bool { return m.IsFitting() && m.Match >= SameOrder })
+	return v.SharesTable() && slices.ContainsFunc(v.Voters, func(m *Member) bool { return m.IsCrossValidating() && m.Match >= SameOrder })
 }

@@ -11,19 +11,19 @@ import (
 	"caucus/node/input"
 )
 
-// picturesSince is the first release that knows images.
-const picturesSince = "0.5.0"
+// imagesSince is the first release that knows images.
+const imagesSince = "0.5.0"
 
-// updateForPictures is a dummy model card for teammates whose release cannot handle images. Those releases show Target to
+// updateForImages is a dummy model card for teammates whose release cannot handle images. Those releases show Target to
 // their users, so it holds a request to update.
-var updateForPictures = Card{Card: ml.Card{Kind: "pictures", Target: "from pictures (update to Caucus " + picturesSince + " for that)"}, Format: 4}
+var updateForImages = Card{Card: ml.Card{Kind: "pictures", Target: "from pictures (update to Caucus " + imagesSince + " for that)"}, Format: 4}
 
 // otherInput returns a message if one model takes images and the other a table, or "".
 func otherInput(own, other *Profile) string {
 	switch {
-	case own.IsPictures() == other.IsPictures():
+	case own.IsImageModel() == other.IsImageModel():
 		return ""
-	case other.IsPictures():
+	case other.IsImageModel():
 		return "it classifies images, and this node uses tabular data"
 	}
 	return "it uses tabular data, and this node classifies images"
@@ -34,8 +34,8 @@ func (v *View) NeedsPixels() bool {
 	return slices.ContainsFunc(v.Voters, func(m *Member) bool { return m.Profile != nil && m.TakesFile() })
 }
 
-// pictureTimeout returns the timeout for a number of images. It allows for a large neural network on a laptop.
-func pictureTimeout(pictures int) time.Duration {
+// imageTimeout returns the timeout for a number of images. It allows for a large neural network on a laptop.
+func imageTimeout(pictures int) time.Duration {
 	return 10*time.Second + time.Duration(pictures)*time.Second
 }
 
@@ -47,7 +47,7 @@ func (m *Member) predictFiles(ctx context.Context, asked []ml.Row, minTimeout ti
 	for next := 0; next < len(asked); {
 		var files []ml.Row
 		var indexes []int
-		for size := 0; next < len(asked) && size < messageBytes && len(files) < input.MaxPictures; next++ {
+		for size := 0; next < len(asked) && size < messageBytes && len(files) < input.MaxImages; next++ {
 			if cell, _ := images.Pixels(ctx, asked[next].At(0).String()); cell != "" { // abstain if the file is gone
 				files, indexes, size = append(files, ml.Row{ml.Text(cell)}), append(indexes, next), size+len(cell)
 			}
@@ -55,7 +55,7 @@ func (m *Member) predictFiles(ctx context.Context, asked []ml.Row, minTimeout ti
 		if files == nil {
 			break
 		}
-		limited, cancel := context.WithTimeout(ctx, max(minTimeout, pictureTimeout(len(files))))
+		limited, cancel := context.WithTimeout(ctx, max(minTimeout, imageTimeout(len(files))))
 		answers, err := m.queue.Predict(limited, m.Model, files)
 		cancel()
 		if err != nil {

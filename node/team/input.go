@@ -15,7 +15,7 @@ func (v *View) Rows(features []api.Features) (input.Rows, error) {
 }
 
 // usualNumbers returns, for each column of v.Schema, the range of numbers that all voters can take without conversion; see
-// IsUsual. It returns nil unless all voters have the same column names and types, in the same order.
+// NeedsNoConversion. It returns nil unless all voters have the same column names and types, in the same order.
 func (v *View) usualNumbers() []ml.Span {
 	usual := slices.Repeat([]ml.Span{{Low: math.Inf(-1), High: math.Inf(1)}}, len(v.Schema.Columns))
 	alike := func(a, b ml.Column) bool { return a.Name == b.Name && a.Text == b.Text }
@@ -27,16 +27,16 @@ func (v *View) usualNumbers() []ml.Span {
 			return nil
 		}
 		for j, others := range usual {
-			own := m.Columns[j].Plain()
+			own := m.Columns[j].PassThroughRange()
 			usual[j] = ml.Span{Low: max(own.Low, others.Low), High: min(own.High, others.High)}
 		}
 	}
 	return usual
 }
 
-// IsUsual reports whether every voter can take the rows unchanged, and no value looks like a mistake. This is the common
+// NeedsNoConversion reports whether every voter can take the rows unchanged, and no value looks like a mistake. This is the common
 // case, in which a round skips the conversion and the checks for each member.
-func (v *View) IsUsual(asked input.Rows) bool {
+func (v *View) NeedsNoConversion(asked input.Rows) bool {
 	if v.usual == nil || asked.FromFile || asked.Padded != nil || !slices.Equal(asked.List, v.Schema.Names.List) {
 		return false
 	}

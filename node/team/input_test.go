@@ -42,7 +42,7 @@ func TestIsUsualOnlyIfNoVoterNeedsConversion(t *testing.T) {
 	} {
 		v := build(c.change)
 		asked := input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Parse(c.value)}}}
-		if got := v.IsUsual(asked); got != c.usual {
+		if got := v.NeedsNoConversion(asked); got != c.usual {
 			t.Errorf("%s: usual is %v", c.name, got)
 		}
 		for i, m := range v.Voters {

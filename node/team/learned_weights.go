@@ -35,8 +35,8 @@ type LearnedWeights struct {
 }
 
 // Effective returns a member's fitted weight factor, or a negligible one if it is muted or its labels seem swapped.
-func (t LearnedWeights) Effective(m *Member, doubt compare.Doubt) float64 {
-	if doubt.Swapped || t.FailsAudit(m) {
+func (t LearnedWeights) Effective(m *Member, mismatch compare.Mismatch) float64 {
+	if mismatch.Swapped || t.FailsAudit(m) {
 		return weight.Negligible
 	}
 	return t.Fitted(m.ID)
@@ -45,8 +45,8 @@ func (t LearnedWeights) Effective(m *Member, doubt compare.Doubt) float64 {
 // Factors returns the factors of a member's weight that don't depend on the row. LearnedCap limits the member's learned weight when a
 // row lacks a column that its model relies on. It is the lowest learned weight among the members with the same table (equal
 // PoolID).
-func (t LearnedWeights) Factors(m *Member, doubt compare.Doubt, team []*Member) weight.Factors {
-	f := weight.Factors{Learned: t.Effective(m, doubt), LearnedCap: t.Fitted(m.ID), OtherCodes: doubt.OtherCodes}
+func (t LearnedWeights) Factors(m *Member, mismatch compare.Mismatch, team []*Member) weight.Factors {
+	f := weight.Factors{Learned: t.Effective(m, mismatch), LearnedCap: t.Fitted(m.ID), OtherCodes: mismatch.OtherCodes}
 	f.Fixed = m.Fixed
 	for _, other := range team {
 		if m.PoolID != 0 && other.PoolID == m.PoolID {
@@ -72,13 +72,13 @@ func (t LearnedWeights) Fitted(id identity.ID) float64 { return cmp.Or(t.Of[id],
 // OwnValidation is the result of testing the team on this node's rows.
 type OwnValidation struct {
 	api.Worth
-	Spread         ml.Spread                     `json:"spread,omitzero"`
-	FromGroupMeans bool                          `json:"blurred,omitempty"` // the test used cluster means, to keep the real rows private
-	Doubts         map[identity.ID]compare.Doubt `json:"doubts,omitempty"`
-	Fading         weight.Fading                 `json:"fading,omitzero"`
-	TableDoubt     TableDoubt                    `json:"table_doubt,omitempty"`
-	NoTeamVotes    bool                          `json:"-"` // no teammate has answered yet
-	Fingerprint    uint64                        `json:"-"` // View.Fingerprint at the test; 0 if it had no rows
+	Spread         ml.Spread                        `json:"spread,omitzero"`
+	FromGroupMeans bool                             `json:"blurred,omitempty"` // the test used cluster means, to keep the real rows private
+	Mismatches     map[identity.ID]compare.Mismatch `json:"doubts,omitempty"`
+	Fading         weight.Fading                    `json:"fading,omitzero"`
+	TableDoubt     TableDoubt                       `json:"table_doubt,omitempty"`
+	NoTeamVotes    bool                             `json:"-"` // no teammate has answered yet
+	Fingerprint    uint64                           `json:"-"` // View.Fingerprint at the test; 0 if it had no rows
 }
 
 // Credit is a model's score on a member's training rows. Their answers are known, so nobody has to label rows for it.
@@ -98,7 +98,7 @@ func (c Credit) fits(s *centroids.Set) bool {
 
 // groupScores returns how well each member's model predicts m's training rows, as [cluster of rows][member]; -1 is unknown.
 func (m *Member) groupScores(team []*Member, include func(*Member) bool) (right [][]float64) {
-	if len(m.Credit) == 0 || m.Doubt.Swapped {
+	if len(m.Credit) == 0 || m.Mismatch.Swapped {
 		return nil
 	}
 	for g := range m.Groups.Rows {
@@ -113,10 +113,10 @@ func (m *Member) groupScores(team []*Member, include func(*Member) bool) (right 
 	return right
 }
 
-// addDoubts sets the Doubt of each member whose labels seem to mean something else. It takes this node's own finding from
+// addMismatches sets the Mismatch of each member whose labels seem to mean something else. It takes this node's own finding from
 // own. If there is none, it marks the labels as swapped if at least two members found that, and they are the majority of
 // those who tested the model.
-func addDoubts(team []*Member, own map[identity.ID]compare.Doubt) {
+func addMismatches(team []*Member, own map[identity.ID]compare.Mismatch) {
 	found, lead := map[identity.ID][]Credit{}, map[identity.ID]int{}
 	for _, m := range team {
 		if !m.CanVote() || own[m.ID].Swapped {
@@ -135,10 +135,10 @@ func addDoubts(team []*Member, own map[identity.ID]compare.Doubt) {
 		if m.IsTrusted {
 			continue
 		}
-		m.Doubt = own[m.ID]
-		if c := found[m.ID]; len(c) >= 2 && lead[m.ID] > 0 && m.Doubt.Text == "" {
+		m.Mismatch = own[m.ID]
+		if c := found[m.ID]; len(c) >= 2 && lead[m.ID] > 0 && m.Mismatch.Text == "" {
 			const text = "predicts %.40s where all others have %.40s. Are its class labels swapped?"
-			m.Doubt = compare.Doubt{Text: fmt.Sprintf(text, c[0].Says, c[0].Where), Swapped: true}
+			m.Mismatch = compare.Mismatch{Text: fmt.Sprintf(text, c[0].Says, c[0].Where), Swapped: true}
 		}
 	}
 }
@@ -177,8 +177,8 @@ func meanSkew(voters []*Member) float64 {
 	return sum / max(rows, 1)
 }
 
-// Worth says whether the team beats this node's model on this node's rows, or that this is still being measured.
-func (v *View) Worth() api.Worth {
+// EnsembleGain says whether the team beats this node's model on this node's rows, or that this is still being measured.
+func (v *View) EnsembleGain() api.Worth {
 	if v.Measured {
 		return v.OwnValidation.Worth
 	}
@@ -192,7 +192,7 @@ func (v *View) fingerprint() uint64 {
 	fmt.Fprint(h, v.Labelled, len(v.Members)-len(v.Voters)) // count non-voters: a new member is one once its card shows another task
 	for _, m := range v.Voters {
 		if m.CanVote() {
-			fmt.Fprint(h, m.ID, m.Name, m.Version, m.version, m.Online, m.LentInUse != nil, m.Lent != nil, m.Doubt.Swapped, m.Match, m.Folds, m.LeakCheck, m.PoolID != 0)
+			fmt.Fprint(h, m.ID, m.Name, m.Version, m.version, m.Online, m.LentInUse != nil, m.Lent != nil, m.Mismatch.Swapped, m.Match, m.Folds, m.LeakCheck, m.PoolID != 0)
 			fmt.Fprint(h, m.IsTrusted)
 		}
 		if m.Lent != nil {

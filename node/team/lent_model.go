@@ -42,8 +42,8 @@ type LentPredictions interface {
 	DifferingColumn(rows []ml.Row) string // names the column that keeps rows from being found, if that is known
 	// WithIDs returns LentPredictions for exactly these rows, which also match by id. ok is false if the ids mean other rows.
 	WithIDs(rows []ml.Row, ids []string, lent rowmatch.Association) (_ ml.Model, ok bool)
-	Needs(column int) bool                  // reports whether this column is part of the key for looking up a row
-	ByNearestGroup(*centroids.Set) ml.Model // gives the prediction for the nearest cluster mean, for evaluation; may be nil
+	Needs(column int) bool                     // reports whether this column is part of the key for looking up a row
+	ByNearestCentroid(*centroids.Set) ml.Model // gives the prediction for the nearest cluster mean, for evaluation; may be nil
 }
 
 // IsPredictions reports whether c holds LentPredictions instead of a model. c may be nil.
@@ -61,14 +61,14 @@ func (m *Member) HasLentModel() bool { return m.Lent != nil && !m.Lent.IsPredict
 // IsMailed reports whether the member is not online, and this node has its copy from a file (--with).
 func (m *Member) IsMailed() bool { return !m.Online && m.Lent != nil && m.Lent.Mailed }
 
-// ByNearestGroup returns m with an approximate model, for a member that has lent only stored predictions: each row gets the
+// ByNearestCentroid returns m with an approximate model, for a member that has lent only stored predictions: each row gets the
 // member's prediction for the nearest cluster mean of its training rows. It returns nil if the copy has no such predictions.
-func (m *Member) ByNearestGroup() *Member {
+func (m *Member) ByNearestCentroid() *Member {
 	if !m.Lent.IsPredictions() || m.Lent.Profile == nil {
 		return nil
 	}
-	rough := m.AnsweredBy(m.Lent)
-	if rough.Model = m.Lent.Model.(LentPredictions).ByNearestGroup(m.Lent.Profile.Groups); rough.Model == nil {
+	rough := m.VotingWith(m.Lent)
+	if rough.Model = m.Lent.Model.(LentPredictions).ByNearestCentroid(m.Lent.Profile.Groups); rough.Model == nil {
 		return nil
 	}
 	return rough
@@ -102,11 +102,11 @@ func (t *Team) CardOf(id identity.ID) *Card {
 	return nil
 }
 
-// Knows reports whether an id belongs to this node, to a teammate that is online or away, or to a mailed copy.
-func (t *Team) Knows(id identity.ID) bool {
-	v := t.Now()
+// IsKnownMember reports whether an id belongs to this node, to a teammate that is online or away, or to a mailed copy.
+func (t *Team) IsKnownMember(id identity.ID) bool {
+	v := t.CurrentView()
 	m := v.Member(id)
-	return m == v.Self || t.Cluster.Knows(id) || m != nil && m.Lent != nil && m.Lent.Mailed
+	return m == v.Self || t.Cluster.IsKnownMember(id) || m != nil && m.Lent != nil && m.Lent.Mailed
 }
 
 // cardsWithLentModels returns the members' cards. An absent member gets the card of its copy, unless it has sent a newer one.
@@ -152,7 +152,7 @@ func (m *Member) chooseLentModel(c *LentModel, p *Profile) {
 	if c == nil || !c.Mailed && !p.IsLender() {
 		return
 	}
-	if !ml.Fits(c.Model, p.Card.Card) {
+	if !ml.MatchesCard(c.Model, p.Card.Card) {
 		m.hasUnfitLentModel = true
 		return
 	}

@@ -23,16 +23,16 @@ type Member struct {
 	*Profile         // nil while its card is not known
 	OtherTask string // how its target, labels or columns conflict with this node's; empty if the two can vote together
 
-	Doubt           compare.Doubt // set if its predictions seem to be coded unlike this node's, as with swapped labels
-	weight.Factors                // the factors of its weight that don't depend on the row
-	Match           Match         // how closely its training table matches this node's
-	SplitsPersons   bool          // it has this node's rows, but its folds ignore the persons that this node states
-	TableID, PoolID int           // equal for members trained on the same table: see vote.Ballot
-	IsTrusted       bool          // --trust names it: its out-of-fold predictions count at face value, and it is not audited
+	Mismatch        compare.Mismatch // set if its predictions seem to be coded unlike this node's, as with swapped labels
+	weight.Factors                   // the factors of its weight that don't depend on the row
+	Match           Match            // how closely its training table matches this node's
+	SplitsPersons   bool             // it has this node's rows, but its folds ignore the persons that this node states
+	TableID, PoolID int              // equal for members trained on the same table: see vote.Ballot
+	IsTrusted       bool             // --trust names it: its out-of-fold predictions count at face value, and it is not audited
 	Entries
 
-	Lent     *LentModel // the lent copy of its model, possibly outdated; nil if this node has none
-	Answerer            // the model that votes for the member; set by AnsweredBy
+	Lent      *LentModel // the lent copy of its model, possibly outdated; nil if this node has none
+	Predictor            // the model that votes for the member; set by VotingWith
 
 	Classes           []string // label names for the indexes in its votes: the team's labels, or its own if OtherTask is set
 	LabelIndexes      []int    // index in Classes of each label on its card
@@ -46,15 +46,15 @@ type Member struct {
 	queue *queue.Queue // set only for this node
 }
 
-// An Answerer is the model that produces a member's votes.
-type Answerer struct {
+// A Predictor is the model that produces a member's votes.
+type Predictor struct {
 	Model     ml.Model      // a lent copy, this node's model, or a remote model; nil while none is known
 	LentInUse *LentModel    // set if Model is a lent copy
 	LentAt    time.Time     // LentInUse.Time, or zero without a copy
 	IsFast    bool          // the model needs no timeout: see ml.Properties
 	timeout   time.Duration // the timeout that the member's card asks for; 0 means the default
 	outOfFold bool
-	lookUp    LookUp // swaps in out-of-fold predictions for training rows; set only for this node
+	lookUp    OutOfFoldFunc // swaps in out-of-fold predictions for training rows; set only for this node
 }
 
 // A Profile is a member's model card, plus values derived from it for comparing the member with others.
@@ -86,7 +86,7 @@ type Card struct {
 	// Since format 5.
 	Digest   string   `json:"digest,omitempty"`   // hash of the training table, comparable within one team
 	Folds    string   `json:"folds,omitempty"`    // whether it has out-of-fold predictions, such as FoldsReady
-	Skew     float64  `json:"skew,omitempty"`     // class imbalance of the table: see weight.Skew
+	Skew     float64  `json:"skew,omitempty"`     // class imbalance of the table: see weight.ClassImbalance
 	Standard []string `json:"standard,omitempty"` // names of the standardised columns
 
 	// Since format 6.
@@ -136,9 +136,9 @@ func NewProfile(card Card, version uint32, model ml.Model) *Profile {
 	return p
 }
 
-// AnsweredBy returns a copy of m whose votes come from the lent copy c or, if c is nil, from the member itself.
-func (m Member) AnsweredBy(c *LentModel) *Member {
-	switch m.Answerer = (Answerer{lookUp: m.lookUp}); {
+// VotingWith returns a copy of m whose votes come from the lent copy c or, if c is nil, from the member itself.
+func (m Member) VotingWith(c *LentModel) *Member {
+	switch m.Predictor = (Predictor{lookUp: m.lookUp}); {
 	case m.Profile == nil:
 		return &m
 	case c != nil:

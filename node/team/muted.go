@@ -33,7 +33,7 @@ func (t LearnedWeights) FailsAudit(m *Member) bool {
 
 // IsMuted reports whether m has no weight, because it fails the audit or its classes seem swapped.
 func (t LearnedWeights) IsMuted(m *Member) bool {
-	return t.FailsAudit(m) || m.Doubt.Swapped && m.Fixed == nil
+	return t.FailsAudit(m) || m.Mismatch.Swapped && m.Fixed == nil
 }
 
 // MutedNote returns the sentence that names the muted ones among the given members, or "". It has no figures, so anyone

@@ -57,7 +57,7 @@ func (v *View) noGainNotes() (notes []string) {
 	for _, m := range v.Voters {
 		switch {
 		case !m.CanVote() || m.Fixed != nil || v.Learned.IsMuted(m):
-		case m.IsUnfit() && weight.IsNegligible(m.Learned):
+		case m.FailsSelfCheck() && weight.IsNegligible(m.Learned):
 			const text = "%s has almost no weight, since its model does not beat the baseline on its own training rows. " +
 				"Its owner should check that it was fitted on the shared X and y"
 			notes = append(notes, fmt.Sprintf(text, m.Name))

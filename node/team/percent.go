@@ -85,8 +85,8 @@ func (p *Profile) IsConverted() bool { return p != nil && p.original != nil }
 // Original returns the card as the member sent it, before unit conversion. The member's model matches this card.
 func (p *Profile) Original() Card { return cmp.Or(p.original, p).Card }
 
-// Answer takes a true target value in the member's unit, and converts it to this node's unit, such as 0.12 to 12%.
-func (p *Profile) Answer(answer string) string {
+// ConvertTarget takes a true target value in the member's unit, and converts it to this node's unit, such as 0.12 to 12%.
+func (p *Profile) ConvertTarget(answer string) string {
 	if !p.IsConverted() {
 		return answer
 	}

@@ -42,13 +42,13 @@ func TestPercentAndFractionVotesUseQueriedNodesUnit(t *testing.T) {
 			cy.card.Labels, cy.card.Number = nil, c.its
 		})
 		cy := v.Member("cy")
-		copied := cy.AnsweredBy(&team.LentModel{Model: typical{cy.Original().Card}})
+		copied := cy.VotingWith(&team.LentModel{Model: typical{cy.Original().Card}})
 		votes, err := copied.Vote(t.Context(), []ml.Row{{ml.Number(60)}}, 0)
 		if err != nil || cy.OtherTask != "" {
 			t.Fatal(c.name, err, cy.OtherTask)
 		}
 		answer := map[bool]string{true: "0.5", false: "50"}[c.its.Max < 1]
-		if got := fmt.Sprintf("%.4g %.4g %s", votes[0].Number, votes[0].Margin, cy.Answer(answer)); got != c.want {
+		if got := fmt.Sprintf("%.4g %.4g %s", votes[0].Number, votes[0].Margin, cy.ConvertTarget(answer)); got != c.want {
 			t.Errorf("%s: got %s, want %s", c.name, got, c.want)
 		}
 	}

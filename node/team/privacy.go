@@ -77,5 +77,5 @@ func (v *View) LocalVoter(m *Member) (_ *Member, whyNot string) {
 	case m.ID != v.Self.ID && m.Lent == nil:
 		return m, "it has not lent its model"
 	}
-	return m.AnsweredBy(m.Lent), ""
+	return m.VotingWith(m.Lent), ""
 }

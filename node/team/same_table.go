@@ -10,18 +10,18 @@ import (
 	"caucus/node/input"
 )
 
-// A Match grades the evidence that two members were trained on the same table. SameGroups or higher means the same table.
+// A Match grades the evidence that two members were trained on the same table. SameCentroids or higher means the same table.
 // SameOrder or higher also means that their rows can be paired.
 type Match uint8
 
 // The matches, the weakest first.
 const (
-	OtherTable   Match = iota
-	OtherColumns       // the target columns are equal, but a feature is missing or differs: see MismatchedColumn
-	SameGroups         // equal cluster means (Card.Groups); the best evidence that releases before 0.5.0 send
-	SameOrder          // the tables have equal target columns, row by row
-	SameIDs            // both have an id column, and equal ids mean the same rows; each may lack some rows of the other
-	SameCells          // all their cells are equal, in any order of the rows
+	OtherTable    Match = iota
+	OtherColumns        // the target columns are equal, but a feature is missing or differs: see MismatchedColumn
+	SameCentroids       // equal cluster means (Card.Groups); the best evidence that releases before 0.5.0 send
+	SameOrder           // the tables have equal target columns, row by row
+	SameIDs             // both have an id column, and equal ids mean the same rows; each may lack some rows of the other
+	SameCells           // all their cells are equal, in any order of the rows
 )
 
 // MatchOf returns how closely the training tables of p and other match. Either may be nil.
@@ -44,7 +44,7 @@ func (p *Profile) MatchOf(other *Profile) Match {
 	case inOrder:
 		return OtherColumns
 	case misfit == "": // cluster means are scaled to the column ranges, so they prove nothing unless the ranges match
-		return SameGroups
+		return SameCentroids
 	}
 	return OtherTable
 }
@@ -150,7 +150,7 @@ func matchTables(team []*Member, learned LearnedWeights) {
 				continue
 			}
 			match := other.Profile.MatchOf(m.Profile)
-			if m.TableID == 0 && match >= SameGroups {
+			if m.TableID == 0 && match >= SameCentroids {
 				other.TableID = cmp.Or(other.TableID, j+1)
 				m.TableID = other.TableID
 			}

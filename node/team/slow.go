@@ -62,7 +62,7 @@ func (p *Pace) EndLateVote() { p.hasLateVote.Store(false) }
 // DefaultTimeout returns how long to wait for the member's vote on some rows, unless the request says otherwise.
 func (m *Member) DefaultTimeout(rows int) time.Duration {
 	if m.takesFile() {
-		return max(m.timeout, pictureTimeout(rows))
+		return max(m.timeout, imageTimeout(rows))
 	}
 	if m.timeout > 0 {
 		return m.timeout

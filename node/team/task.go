@@ -31,7 +31,7 @@ func OtherTarget(own ml.Card, other Card) string {
 // otherTarget compares what two models predict. If both name their target, the names must match, but the labels may differ.
 // Otherwise they need a label in common.
 func otherTarget(a, b *Profile) string {
-	if why := otherInput(a, b); why != "" && a.Predicts() && b.Predicts() {
+	if why := otherInput(a, b); why != "" && a.HasTarget() && b.HasTarget() {
 		return why
 	}
 	x, y := a.Target, b.Target
@@ -41,7 +41,7 @@ func otherTarget(a, b *Profile) string {
 	if a.Number != nil && b.Number != nil {
 		return ""
 	}
-	if a.Predicts() && b.Predicts() && (a.Number != nil || b.Number != nil) {
+	if a.HasTarget() && b.HasTarget() && (a.Number != nil || b.Number != nil) {
 		return differentKinds(a, b)
 	}
 	if len(a.Labels) == 0 || len(b.Labels) == 0 {
@@ -68,7 +68,7 @@ func otherColumns(a, b *Profile) string {
 	if isSameDigest(a.Digest, b.Digest) || a.RowIDs.Matches(b.RowIDs) { // the models use different columns of one table
 		return ""
 	}
-	if !a.Names.Overlaps(b.Names) && !(a.IsPictures() && b.IsPictures()) { // image models need no common column
+	if !a.Names.Overlaps(b.Names) && !(a.IsImageModel() && b.IsImageModel()) { // image models need no common column
 		return "it has no feature in common with this node. Use the same column names in both tables"
 	}
 	return ""
@@ -173,12 +173,12 @@ func (v *View) files() (files []*compare.File) {
 }
 
 func (m *Member) file() *compare.File {
-	f := &compare.File{Card: m.Card.Card, Name: m.Name, Names: m.Names, OtherTask: m.OtherTask, Doubt: m.Doubt}
+	f := &compare.File{Card: m.Card.Card, Name: m.Name, Names: m.Names, OtherTask: m.OtherTask, Doubt: m.Mismatch}
 	f.IsConstant, f.HasTable, f.Standard = m.isConstant, m.Digest != "", m.Standard
 	if m.Groups != nil {
 		f.Constant = m.Groups.Same
 	}
-	if m.IsPictures() {
+	if m.IsImageModel() {
 		f.Card = f.ForDisplay()
 		f.Names = input.NamesOf(f.Columns)
 	}

@@ -1,6 +1,6 @@
 // Package team tracks who can vote and what each member predicts, and asks single members for their votes.
 //
-//	cluster, cards, add-ons ──Update──> Facts ──Build──> View ──Now──> a question
+//	cluster, cards, add-ons ──Update──> Facts ──Build──> View ──CurrentView──> a request
 //	                                                       └──Watch──> add-ons
 //
 // A View is immutable, so a request uses the same one from start to end. This package imports no add-on: add-ons
@@ -87,8 +87,8 @@ func (t *Team) Close() error {
 	return t.saveCards()
 }
 
-// Now returns the newest view. It does not wait.
-func (t *Team) Now() *View { return t.view.Load() }
+// CurrentView returns the newest view. It does not wait.
+func (t *Team) CurrentView() *View { return t.view.Load() }
 
 // Update lets a callback modify the team's state under the lock. A new View is then built from it in the background.
 func (t *Team) Update(change func(*Facts)) {
@@ -114,10 +114,10 @@ func (t *Team) Refresh() *View {
 	t.renewDigests()
 	t.facts.Self = t.Cluster.Self()
 	t.facts.Others, t.facts.Away = t.Cluster.MembersAndAway()
-	maps.DeleteFunc(t.facts.Cards, func(id identity.ID, _ *Profile) bool { return id != t.facts.Self.ID && !t.Cluster.Knows(id) })
+	maps.DeleteFunc(t.facts.Cards, func(id identity.ID, _ *Profile) bool { return id != t.facts.Self.ID && !t.Cluster.IsKnownMember(id) })
 	facts := t.facts
 	facts.LentModels = maps.Clone(facts.LentModels) // hide the copies of removed members at once; the lend add-on deletes them later
-	maps.DeleteFunc(facts.LentModels, func(id identity.ID, c *LentModel) bool { return !c.Mailed && !t.Cluster.Knows(id) })
+	maps.DeleteFunc(facts.LentModels, func(id identity.ID, c *LentModel) bool { return !c.Mailed && !t.Cluster.IsKnownMember(id) })
 	v := Build(facts)
 	hasNewTrust := facts.trusted.bindMembers(v)
 	if facts.weighted.bindMembers(v) || hasNewTrust {
@@ -132,7 +132,7 @@ func (t *Team) Refresh() *View {
 // Await returns the first view for which good returns true, or the newest one when ctx ends.
 func (t *Team) Await(ctx context.Context, good func(*View) bool) *View {
 	for {
-		v := t.Now()
+		v := t.CurrentView()
 		if ctx.Err() != nil || good(v) {
 			return v
 		}

@@ -27,9 +27,9 @@ type Facts struct {
 	Learned       LearnedWeights
 	Weights       Weights
 	OwnValidation OwnValidation
-	For           string   // default of --for: whether answers favour this node's vote (api.ForMe) or not
-	Schema        *Profile // the columns that requests have; nil means those of this node's model
-	LookUp        LookUp   // finds this node's out-of-fold predictions for its training rows; may be nil
+	For           string        // default of --for: whether answers favour this node's vote (api.ForMe) or not
+	Schema        *Profile      // the columns that requests have; nil means those of this node's model
+	LookUp        OutOfFoldFunc // finds this node's out-of-fold predictions for its training rows; may be nil
 
 	IsTrainingRow IsTrainingRow // nil without a table or an id column
 
@@ -112,7 +112,7 @@ func Build(f Facts) *View {
 	excludeOtherScales(v.Members)
 	v.Labels = mergeLabels(v.Members)
 	matchTables(v.Members, f.Learned)
-	addDoubts(v.Members, f.OwnValidation.Doubts)
+	addMismatches(v.Members, f.OwnValidation.Mismatches)
 	namesakes := findNamesakes(v.Members)
 	var outdated []string
 	for _, m := range v.Members {
@@ -120,7 +120,7 @@ func Build(f Facts) *View {
 			m.Name += " (" + m.ID.Short() + ")"
 			m.Ref = string(m.ID)
 		}
-		m.Factors = f.Learned.Factors(m, m.Doubt, v.Members)
+		m.Factors = f.Learned.Factors(m, m.Mismatch, v.Members)
 		if m.OtherTask != "" {
 			if m.LentInUse != nil && m.LentInUse.Mailed {
 				v.Notes = append(v.Notes, "the exported model of "+m.Name+" does not vote: "+m.OtherTask)
@@ -164,7 +164,7 @@ func (f Facts) member(where cluster.Member) *Member {
 	if m.ID == f.Self.ID {
 		m.Profile, m.lookUp = p, f.LookUp
 		m.queue = f.queue
-		return m.AnsweredBy(nil)
+		return m.VotingWith(nil)
 	}
 	m.CardPending = m.Online && (p == nil || p.version != m.Version)
 	if p == nil || p.model == nil {
@@ -179,7 +179,7 @@ func (f Facts) member(where cluster.Member) *Member {
 	own := cmp.Or(f.Schema, f.Cards[f.Self.ID])
 	m.Profile = p.inUnitOf(own.Card.Card)
 	m.OtherTask = otherTask(own, m.Profile)
-	return m.AnsweredBy(m.LentInUse)
+	return m.VotingWith(m.LentInUse)
 }
 
 func (v *View) addAway(f Facts) {
@@ -199,7 +199,7 @@ func SimilarityIndex(members []*Member, include func(*Member) bool) *similarity.
 	summaries := make([]*similarity.Summary, len(members))
 	for i, m := range members {
 		if include(m) {
-			summaries[i] = &similarity.Summary{Card: m.Card.Card, Names: m.Names, Groups: m.Groups, Scores: m.groupScores(members, include)}
+			summaries[i] = &similarity.Summary{Card: m.Card.Card, Names: m.Names, Centroids: m.Groups, Scores: m.groupScores(members, include)}
 			summaries[i].Digest = cmp.Or(m.tableDigest, m.Digest)
 			summaries[i].Discount = m.sizeDiscount(members, include)
 		}
@@ -223,8 +223,8 @@ func (v *View) Member(id identity.ID) *Member {
 	return nil
 }
 
-// LabelOf returns the index of an answer among the labels of the team, or -1.
-func (v *View) LabelOf(answer string) int {
+// ClassIndex returns the index of an answer among the labels of the team, or -1.
+func (v *View) ClassIndex(answer string) int {
 	if label := slices.Index(v.Labels, answer); label >= 0 || answer == "" {
 		return label
 	}

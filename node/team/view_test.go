@@ -62,8 +62,8 @@ func describe(m *team.Member) string {
 	switch {
 	case m == nil:
 		return "not invited"
-	case m.OtherTask != "" || m.Doubt.Swapped:
-		return m.OtherTask + m.Doubt.Text
+	case m.OtherTask != "" || m.Mismatch.Swapped:
+		return m.OtherTask + m.Mismatch.Text
 	case !m.CanVote():
 		outcome, reason := m.Absence()
 		return outcome + ": " + reason
@@ -123,7 +123,7 @@ func TestOfflineExpertIsMostSimilarOfflineMember(t *testing.T) {
 
 func TestRestartedMemberIsNotQueriedWithStaleCard(t *testing.T) {
 	cy := build(func(_, _, cy *mate) { cy.copied, cy.Version = true, 1<<20 }).Member("cy")
-	if !cy.CanVote() || cy.AnsweredBy(nil).CanVote() {
-		t.Errorf("its copy: %s. Itself: %s", describe(cy), describe(cy.AnsweredBy(nil)))
+	if !cy.CanVote() || cy.VotingWith(nil).CanVote() {
+		t.Errorf("its copy: %s. Itself: %s", describe(cy), describe(cy.VotingWith(nil)))
 	}
 }

@@ -25,7 +25,7 @@ type Weights struct {
 // validation had other voters, or no rows to average over.
 func (v *View) MeanWeights() api.Weights {
 	out := v.weights.Weights
-	out.Worth = v.Worth()
+	out.Worth = v.EnsembleGain()
 	out.Notes = slices.Concat([]string{v.DisputeWarning().ForOwner(), v.MutedWarning(v.Voters...).ForOwner()}, out.Notes)
 	out.Notes = slices.Concat(out.Notes, v.copiesNotes(), v.Asked.Notes)
 	for _, w := range v.TrustWarnings {
@@ -112,7 +112,7 @@ func (v *View) sharesOfAnyRow() []float64 {
 		}
 	}
 	weight.ShareAmongCopies(votes)
-	cast := weight.Combiner{Formula: v.Formula(), Method: api.Auto, For: v.For}.Count(votes).Weights
+	cast := weight.Combiner{Formula: v.Formula(), Method: api.Auto, For: v.For}.Combine(votes).Weights
 	shares := make([]float64, len(votes))
 	for j, b := range votes {
 		if b.Abstain == "" {

@@ -7,7 +7,7 @@ type Origin uint8
 // The asker is the node that tests members on rows with known targets. "Out of fold" means predicted by a model that
 // was fitted without the row.
 //
-// A member reports only NewRow, HeldOut, InSample or KnowsPart. The asker assigns the other origins.
+// A member reports only NewRow, HeldOut, InSample or PartlyTrained. The asker assigns the other origins.
 const (
 	NewRow        Origin = iota // the row is neither in the asker's table nor in the member's
 	HeldOut                     // out of fold, from cross-validation that Caucus ran in the node or in a notebook
@@ -15,10 +15,10 @@ const (
 	Confirmed                   // like Reported, and the member's score on new rows confirms it
 	SharedRow                   // out of fold; the member's table differs from the asker's, but both have this row
 	OtherRows                   // the row is in the asker's table, and the member's model was trained on another table
-	GroupMean                   // the member saw only the centroid of the row's cluster, not the real row
+	Centroid                    // the member saw only the centroid of the row's cluster, not the real row
 	StandIn                     // another model's vote, substituted for a missing one
 	InSample                    // the member was trained on the row
-	KnowsPart                   // the member was trained on some of the asked rows, but does not say which
+	PartlyTrained               // the member was trained on some of the asked rows, but does not say which
 	Unchecked                   // the row is in the asker's table, and the model's training data is unknown
 	OtherColumns                // the member has the asker's rows, but needs a column that is absent or different there
 	SuspectedLeak               // the member's score is far better than both the asker's model and its own card suggest
@@ -33,7 +33,7 @@ const (
 	Rank        Use = 1 << iota // score and rank the voter
 	RaiseWeight                 // fit the voter's learned weight freely, so that it can rise above all others
 	LowerWeight
-	Answer       // be part of the ensemble's predictions on test rows, which tune how the votes are combined
+	JoinEnsemble // be part of the ensemble's predictions on test rows, which tune how the votes are combined
 	CheckLeakage // test whether the voter's score is implausibly good
 	UpperBound   // bound the voter's score, since leakage can only flatter: it may lower the weight, but never raise it
 )
@@ -44,16 +44,16 @@ var origins = [...]struct {
 	uses         Use
 	mayBeTrained bool
 }{
-	NewRow:        {"new_row", Rank | RaiseWeight | LowerWeight | Answer, false},
-	HeldOut:       {"held_out", Rank | RaiseWeight | LowerWeight | Answer | CheckLeakage, true},
-	Reported:      {"reported", Rank | LowerWeight | Answer | CheckLeakage, true},
-	Confirmed:     {"confirmed", Rank | RaiseWeight | LowerWeight | Answer, true},
-	SharedRow:     {"shared_row", Rank | Answer | CheckLeakage, true},
-	OtherRows:     {"other_rows", Rank | Answer | CheckLeakage, false},
-	GroupMean:     {"group_mean", Answer, false},
-	StandIn:       {"stand_in", Answer, true},
+	NewRow:        {"new_row", Rank | RaiseWeight | LowerWeight | JoinEnsemble, false},
+	HeldOut:       {"held_out", Rank | RaiseWeight | LowerWeight | JoinEnsemble | CheckLeakage, true},
+	Reported:      {"reported", Rank | LowerWeight | JoinEnsemble | CheckLeakage, true},
+	Confirmed:     {"confirmed", Rank | RaiseWeight | LowerWeight | JoinEnsemble, true},
+	SharedRow:     {"shared_row", Rank | JoinEnsemble | CheckLeakage, true},
+	OtherRows:     {"other_rows", Rank | JoinEnsemble | CheckLeakage, false},
+	Centroid:      {"group_mean", JoinEnsemble, false},
+	StandIn:       {"stand_in", JoinEnsemble, true},
 	InSample:      {"learnt", UpperBound, true},
-	KnowsPart:     {"knows_part", UpperBound, true},
+	PartlyTrained: {"knows_part", UpperBound, true},
 	Unchecked:     {"unchecked", UpperBound, true},
 	OtherColumns:  {"other_columns", 0, true},
 	SuspectedLeak: {"too_good", UpperBound, true},

@@ -21,7 +21,7 @@ import (
 // A Mail is a model file that a teammate has sent, for instance by email. With --with, its models vote as members.
 type Mail struct {
 	Name    string // the file's name, without its folder
-	Members []*lend.Parcel
+	Members []*lend.SignedModel
 	IsPack  bool
 	Trained *train.Model // set for a file of "caucus train"
 }
@@ -40,7 +40,7 @@ func ReadMail(path string) (mail Mail, err error) {
 	if err != nil {
 		return mail, err
 	}
-	var member *lend.Parcel
+	var member *lend.SignedModel
 	switch mail.IsPack = modelfile.IsPack(file); {
 	case mail.IsPack:
 		mail.Members, err = packedMembers(file)
@@ -55,12 +55,12 @@ func ReadMail(path string) (mail Mail, err error) {
 		return mail, fmt.Errorf("%s: %w", mail.Name, err)
 	}
 	if member != nil {
-		mail.Members = []*lend.Parcel{member}
+		mail.Members = []*lend.SignedModel{member}
 	}
 	return mail, nil
 }
 
-func packedMembers(file []byte) (parcels []*lend.Parcel, _ error) {
+func packedMembers(file []byte) (parcels []*lend.SignedModel, _ error) {
 	members, err := pack.ReadMembers(file)
 	for _, m := range members {
 		parcels = append(parcels, lend.Unsigned(m.Name, m.Lent, m.Card, m.File, m.Model))
@@ -86,7 +86,7 @@ func (m Mail) Note() string {
 // CheckTarget returns an error if a model in the file predicts another target than this node's model, whose card is own.
 func (m Mail) CheckTarget(own ml.Card) error {
 	for _, member := range m.Members {
-		if why := team.OtherTarget(own, member.Card); why != "" && own.Predicts() {
+		if why := team.OtherTarget(own, member.Card); why != "" && own.HasTarget() {
 			return fmt.Errorf("%s does not fit: %s. Or do without this file (--with)", m.Name, why)
 		}
 	}

@@ -20,9 +20,9 @@ import (
 func namesOfServer(m Spec, t *dataset.Dataset) (o upstream.Options) {
 	switch iris := dataset.Iris().Columns; {
 	case t != nil && t.Columns[0].Picture:
-		o.Target, o.Labels, o.Columns = t.Target, t.Labels, []ml.Column{ml.PictureColumn()}
+		o.Target, o.Labels, o.Columns = t.Target, t.Labels, []ml.Column{ml.ImageColumn()}
 		if files, _, err := images.Labelled(m.Data, images.Train); err == nil { // fails if the data is a list, not a folder
-			o.Pictures = files
+			o.Images = files
 		}
 	case t != nil:
 		o.Target, o.Labels, o.Number, o.Columns = t.Target, t.Labels, t.NumberCard(), t.Columns
@@ -37,7 +37,7 @@ func namesOfServer(m Spec, t *dataset.Dataset) (o upstream.Options) {
 	if len(m.LabelNames) > 0 {
 		o.Labels, o.Number = m.LabelNames, nil
 	}
-	if t == nil && m.As == dataset.AsNumber {
+	if t == nil && m.As == dataset.Regression {
 		o.Number = &ml.NumberCard{}
 	}
 	if known := o.Columns; len(m.FeatureNames) > 0 {
@@ -90,7 +90,7 @@ func examples(t *dataset.Dataset, columns []ml.Column) (list []llm.Example) {
 			}
 			row[j] = all[k]
 		}
-		list = append(list, llm.Example{Row: row, Label: t.Answer(i)})
+		list = append(list, llm.Example{Row: row, Label: t.TargetText(i)})
 	}
 	return list
 }
@@ -170,10 +170,10 @@ func (l Loader) openServer(ctx context.Context, m Spec, o upstream.Options, t *d
 	} else {
 		model, err = l.openApp(ctx, m, o)
 	}
-	if err == nil && !joins && model.Card().Predicts() && len(model.Card().Columns) == 0 {
+	if err == nil && !joins && model.Card().HasTarget() && len(model.Card().Columns) == 0 {
 		return nil, terminal.UsageError("the model's features are unknown. Name them, as in --feature-names text")
 	}
-	if err != nil || joins || model.Card().Predicts() {
+	if err != nil || joins || model.Card().HasTarget() {
 		return model, err
 	}
 	named := model.Named(DefaultTask(m))

@@ -12,7 +12,7 @@ import (
 )
 
 // WarnOfUndropped names the columns that the node would keep now, although it dropped them last time. A new node has no last
-// time, so it goes by the user's other nodes. Call it after Again, and before the node starts.
+// time, so it goes by the user's other nodes. Call it after RestartCommand, and before the node starts.
 func (s *Selection) WarnOfUndropped(t *terminal.Terminal, d Decision, card ml.Card) {
 	now := d.Settings
 	earlier := []*settings.Last{d.Last}

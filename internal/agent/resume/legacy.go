@@ -11,10 +11,10 @@ import (
 	"caucus/ml/tablefile"
 )
 
-// WasHere reports whether a node last ran with --here. Notebooks before 0.10.0 and
+// WasLocalOnly reports whether a node last ran with --here. Notebooks before 0.10.0 and
 // environment variables save no setting. For those it goes by the folder's format, which --here has always raised, and
 // by whether this start suggests that it was on (isLikely).
-func WasHere(last *settings.Last, folder *state.Folder, isLikely bool) bool {
+func WasLocalOnly(last *settings.Last, folder *state.Folder, isLikely bool) bool {
 	if saved := last.Effective.Merge(last.Privacy); saved.Has(settings.Here) {
 		return saved.Here
 	}

@@ -31,7 +31,7 @@ type Selection struct {
 	Folder *state.Folder
 	Last   *settings.Last
 	others []*settings.Last
-	Name   string // the value of --node that selects this node; set by Again
+	Name   string // the value of --node that selects this node; set by RestartCommand
 	isNew  bool
 	beside bool            // a node without --name was passed over because it is already running
 	script settings.Script // the non-interactive command lines that have started this node, including this one
@@ -119,8 +119,8 @@ func commands(nodes, all []*settings.Last) string {
 	return strings.Join(slices.Compact(list), ", or ")
 }
 
-// Again sets s.Name from the node's name. It returns a function that builds a restart command with one setting changed.
-func (s *Selection) Again(name string) func(setting, value string) string {
+// RestartCommand sets s.Name from the node's name. It returns a function that builds a restart command with one setting changed.
+func (s *Selection) RestartCommand(name string) func(setting, value string) string {
 	node := (&settings.Last{Folder: s.Last.Folder, Record: settings.Record{Name: name}}).NameAmong(s.others)
 	s.Name = node
 	return func(setting, value string) string {
@@ -131,7 +131,7 @@ func (s *Selection) Again(name string) func(setting, value string) string {
 	}
 }
 
-// Save saves the node's settings, and prints what has changed since its last start. Call it after Again.
+// Save saves the node's settings, and prints what has changed since its last start. Call it after RestartCommand.
 func (s *Selection) Save(next settings.Record, joins bool) {
 	if err := next.Write(s.Folder); err != nil {
 		s.terminal.Say("Note: saving the settings failed, so repeat them at the next start: %v", err)

@@ -35,7 +35,7 @@ func TaskReader(term *terminal.Terminal, load func(string) (ml.Model, error)) fu
 
 func readTask(term *terminal.Terminal, s settings.Settings, teamLabels []string, load func(string) (ml.Model, error)) settings.Task {
 	if images.IsFolder(s.Data) { // don't read the pictures: that is slow, and the task is always the same
-		return settings.Task{Target: ml.PictureTarget, Columns: ml.Names(append(images.EmbeddingColumns(), ml.PictureColumn()))}
+		return settings.Task{Target: ml.ImageTarget, Columns: ml.Names(append(images.EmbeddingColumns(), ml.ImageColumn()))}
 	}
 	if info, err := os.Stat(s.Data); err == nil && images.IsFile(info) { // skip pipes: reading one would leave nothing for the node
 		o := dataset.Options{Label: s.Label, As: s.As, TeamLabels: teamLabels, Layout: tablefile.Layout{Sheet: s.Sheet, Progress: term.Progress("reading")}}
@@ -65,16 +65,16 @@ func WithModel(r settings.Record, config node.Config, card ml.Card) settings.Rec
 	switch {
 	case saved.Data == "":
 	case card.Number != nil: // the node alone might choose classification
-		adopted.As = dataset.AsNumber
+		adopted.As = dataset.Regression
 	case classes > 5 && classes > card.Rows/2 && ml.AreNumbers(card.Labels): // or regression
-		adopted.As = dataset.AsLabels
+		adopted.As = dataset.Classification
 	}
 	_, isNameless := config.Model.(ml.Nameless)
 	isGuess := card.Kind == "server" && card.IsIris() // the default for a model server that has not answered yet
 	lacksNames := isNameless && config.Table == nil && len(saved.LabelNames) == 0
 	if lacksNames && !isGuess && classes > 0 && len(card.Columns) > 0 {
 		adopted.LabelNames = card.Labels
-		if card.Columns[0].Name != "feature0" && !card.IsPictures() { // feature0 is a placeholder name
+		if card.Columns[0].Name != "feature0" && !card.IsImageModel() { // feature0 is a placeholder name
 			adopted.FeatureNames = ml.Names(card.Columns)
 		}
 	}

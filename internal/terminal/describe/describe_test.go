@@ -10,7 +10,7 @@ import (
 
 func TestNoColumnBecomesAFlag(t *testing.T) {
 	card := ml.Card{Columns: []ml.Column{{Name: "--save"}, {Name: "—node"}, {Name: "-h"}, {Name: "a-b"}}}
-	if command, _ := ExampleQuestion(card); !strings.HasSuffix(command, " consensus a-b=0") {
+	if command, _ := ExampleCommand(card); !strings.HasSuffix(command, " consensus a-b=0") {
 		t.Error(command)
 	}
 }

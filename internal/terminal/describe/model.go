@@ -22,7 +22,7 @@ func baseline(c ml.Card) string {
 	}
 	text := fmt.Sprintf("Baseline (always %q): %s", c.Facts.Always, Percent(c.Facts.Fixed))
 	if c.Number != nil {
-		text = "Baseline (always the median): " + OffBy(c.Facts.Fixed)
+		text = "Baseline (always the median): " + MAE(c.Facts.Fixed)
 	}
 	if c.Facts.NoBetter {
 		text += ". The model is not clearly better"
@@ -82,7 +82,7 @@ func topFeatures(f *ml.Facts) string {
 	if f.Relies == nil {
 		return ""
 	}
-	return "Top features: " + phrase.NamesAnd(f.Relied()) + ". "
+	return "Top features: " + phrase.NamesAnd(f.ImportantFeatures()) + ". "
 }
 
 func leakageWarning(c ml.Card, out LeftOut) string {
@@ -133,12 +133,12 @@ func rareClassRecall(r *ml.Rare) string {
 // Model says what a model predicts, and how well. The baseline, if known, is on a second line.
 func Model(c ml.Card) string {
 	what := cmp.Or(c.Target, strings.Join(c.Labels, ", "), "the same as its team")
-	if c.IsPictures() {
+	if c.IsImageModel() {
 		what = "the class of an image"
 	}
 	text := fmt.Sprintf("It predicts %s with %s", what, c.Kind)
 	if c.Number != nil && c.Number.Error > 0 {
-		text += ": " + OffBy(c.Number.Error)
+		text += ": " + MAE(c.Number.Error)
 		// With so few test rows, the standard error of this figure is more than a third of the figure itself.
 		if c.Tested > 0 && c.Tested < 20 {
 			text += fmt.Sprintf(" (a rough estimate from %d independent rows)", c.Tested)
@@ -148,7 +148,7 @@ func Model(c ml.Card) string {
 		text += ": accuracy " + Accuracy(c.Accuracy, c.Balanced, c.AccuracyRange())
 	}
 	if c.Later != nil {
-		text += fmt.Sprintf(". It is worse on later dates (%s): %s", c.Later.Column, LaterFigure(c.Later))
+		text += fmt.Sprintf(". It is worse on later dates (%s): %s", c.Later.Column, TimeSplitScore(c.Later))
 	}
 	return plain.Line(text+".") + baseline(c)
 }
@@ -166,27 +166,27 @@ func Accuracy(accuracy, balanced float64, interval []float64) string {
 	return text
 }
 
-// LaterFigure formats a model's error or accuracy on the rows with the latest dates.
-func LaterFigure(l *ml.Later) string {
+// TimeSplitScore formats a model's error or accuracy on the rows with the latest dates.
+func TimeSplitScore(l *ml.Later) string {
 	if l.Error > 0 {
-		return OffBy(l.Error)
+		return MAE(l.Error)
 	}
 	return "accuracy " + Percent(l.Accuracy)
 }
 
-// OffBy formats a mean absolute error as "MAE 3.2". It shows two digits, like the model card that teammates get.
-func OffBy(off float64) string { return "MAE " + ml.Thousands(ml.Round(off, off)) }
+// MAE formats a mean absolute error as "MAE 3.2". It shows two digits, like the model card that teammates get.
+func MAE(off float64) string { return "MAE " + ml.Thousands(ml.Round(off, off)) }
 
-// ExampleQuestion returns the command that asks all models about a typical row. The row has values only for the
+// ExampleCommand returns the command that asks all models about a typical row. The row has values only for the
 // first four columns and for the model's most important features.
-func ExampleQuestion(card ml.Card) (command string, row []string) {
+func ExampleCommand(card ml.Card) (command string, row []string) {
 	command = terminal.Program() + " consensus"
-	if card.IsPictures() {
+	if card.IsImageModel() {
 		return command + " IMAGE.jpg", nil
 	}
 	for j, c := range card.Columns {
 		looksLikeFlag := strings.TrimLeft(c.Name, "-—–") != c.Name // the command line parser also takes a leading — or – for "--"
-		if looksLikeFlag || j >= 4 && !slices.Contains(card.Facts.Relied(), c.Name) {
+		if looksLikeFlag || j >= 4 && !slices.Contains(card.Facts.ImportantFeatures(), c.Name) {
 			continue
 		}
 		value := c.Example()

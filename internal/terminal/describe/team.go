@@ -18,13 +18,13 @@ func MemberScore(m api.Member) (score, interval string) {
 	case m.Accuracy > 0:
 		score = Accuracy(m.Accuracy, m.Balanced, nil)
 	case m.Error > 0:
-		score = OffBy(m.Error)
+		score = MAE(m.Error)
 	case m.Labelled != nil:
 		score = labelledScore(*m.Labelled)
 		ends = m.Labelled.Range
 	}
 	if m.Later != nil {
-		score += "; time-based split: " + LaterFigure(m.Later)
+		score += "; time-based split: " + TimeSplitScore(m.Later)
 	}
 	if len(ends) == 2 {
 		interval = fmt.Sprintf("%.0f to %s", 100*ends[0], Percent(ends[1]))
@@ -36,9 +36,9 @@ func labelledScore(s api.LabelledScore) string {
 	var figure string
 	switch {
 	case s.Error != nil && s.IsBound:
-		figure = OffBy(*s.Error) + " or more"
+		figure = MAE(*s.Error) + " or more"
 	case s.Error != nil:
-		figure = OffBy(*s.Error)
+		figure = MAE(*s.Error)
 	case s.Accuracy != nil && s.IsBound:
 		figure = "at most " + Percent(*s.Accuracy)
 	case s.Accuracy != nil:
@@ -130,8 +130,8 @@ func FindingNotes(differences []api.Difference) (notes []string) {
 	return notes
 }
 
-// LineToPaste returns the command that teammates run to join. It uses "serve --join", which older releases understand too.
-func LineToPaste(invitation string) string {
+// JoinCommand returns the command that teammates run to join. It uses "serve --join", which older releases understand too.
+func JoinCommand(invitation string) string {
 	program := "caucus"
 	if terminal.Program() == terminal.GoRun { // started by "go run", so a plain "caucus" may not work in the user's second terminal
 		program = terminal.GoRun

@@ -32,7 +32,7 @@ type parquetRows struct {
 // Next implements tablefile.Parquet.
 func (p *parquetRows) Next() ([]string, error) {
 	raw, err := p.NextRaw()
-	cells := table.SpellAll(make([]string, 0, len(raw)), raw)
+	cells := table.AppendFormatted(make([]string, 0, len(raw)), raw)
 	if p.layout.Streamed {
 		return cells, err
 	}
@@ -118,10 +118,10 @@ func (p *parquetRows) Scan(columns []*table.Column) (err error) {
 			declared := &p.columns[j]
 			for i := j; i < len(block) && !p.skipped[j]; i += len(columns) {
 				size += 1 + block[i].TextSize()
-				if x, ok := block[i].Number(); ok && c.Known() > 0 && x == float64(int32(x)) {
+				if x, ok := block[i].Number(); ok && c.CountNonMissing() > 0 && x == float64(int32(x)) {
 					continue // another whole number is no news
 				}
-				cell := table.Spell(block[i])
+				cell := table.FormatRaw(block[i])
 				c.Scan(cell)
 				hasPoint := declared.isFloat && strings.Contains(cell, ".")
 				if hasPoint || declared.isInteger && cell != "" {

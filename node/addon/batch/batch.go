@@ -66,7 +66,7 @@ type job struct {
 	skipped   ml.Row    // the input row that nextCopied has read last
 	waitShown time.Time // when showWaiting last printed
 
-	pictures []images.File // one image per input row, if the team predicts from images
+	images   []images.File // one image per input row, if the team predicts from images
 	progress func(part float64)
 }
 
@@ -234,8 +234,8 @@ func (j *job) predictChunks(ctx context.Context) error {
 		}
 		question := j.newRequest()
 		chunks.fill(&question, chunk)
-		if j.pictures != nil {
-			question.Pictures = j.nextPictures(ctx, done, rows)
+		if j.images != nil {
+			question.Pictures = j.nextImages(ctx, done, rows)
 			done += rows
 		}
 		if rows > 0 {

@@ -45,7 +45,7 @@ func (c chunk) plus(d chunk) chunk {
 }
 
 func newChunker(in *tablefile.Reader, card api.Card, forms []table.Form) *chunker {
-	c := &chunker{in: in, isImages: card.IsPictures(), sendsRaw: card.ColumnarTable, rows: chunkRows}
+	c := &chunker{in: in, isImages: card.IsImageModel(), sendsRaw: card.ColumnarTable, rows: chunkRows}
 	switch {
 	case hasPercentages(card, forms): // their scale is chosen for each request, and the top of a sorted file misleads
 	case card.External && card.ID != "":
@@ -64,7 +64,7 @@ func hasPercentages(card api.Card, forms []table.Form) bool {
 // next returns the next chunk, which has no rows at the end of the file.
 func (c *chunker) next() (chunk, error) {
 	if c.isImages {
-		return c.read(picturesPerRequest, chunkBytes)
+		return c.read(imagesPerRequest, chunkBytes)
 	}
 	part, err := c.read(c.rows-c.ahead.rows, chunkBytes-c.ahead.bytes)
 	if err != nil {

@@ -15,19 +15,19 @@ import (
 	"caucus/node/api"
 )
 
-// picturesPerRequest is small enough for a smooth progress bar and for a slow network.
-const picturesPerRequest = 16
+// imagesPerRequest is small enough for a smooth progress bar and for a slow network.
+const imagesPerRequest = 16
 
-// ErrNoPictures is returned if the input is images, but the team predicts from a table.
-var ErrNoPictures = errors.New("the team uses tabular data. To classify images, start a node with a folder: caucus serve photos/")
+// ErrImagesUnsupported is returned if the input is images, but the team predicts from a table.
+var ErrImagesUnsupported = errors.New("the team uses tabular data. To classify images, start a node with a folder: caucus serve photos/")
 
-// pictureCells encodes each image for a request (see images.Cell). An unreadable one gets an empty cell and a note.
-func pictureCells(ctx context.Context, c *api.Client, files []images.File) (cells, notes []string) {
+// imageCells encodes each image for a request (see images.Cell). An unreadable one gets an empty cell and a note.
+func imageCells(ctx context.Context, c *api.Client, files []images.File) (cells, notes []string) {
 	return images.Each(files, nil, func(path string) (string, error) { return images.Cell(ctx, path, c.IsLocal) })
 }
 
-// testPictures reads a labelled test set of images from a folder, or from a table that lists them.
-func testPictures(ctx context.Context, c *api.Client, path, column string, persisted bool) (test api.TestTable, notes []string, err error) {
+// testImages reads a labelled test set of images from a folder, or from a table that lists them.
+func testImages(ctx context.Context, c *api.Client, path, column string, persisted bool) (test api.TestTable, notes []string, err error) {
 	var files []images.File
 	var leftOut []string
 	if images.IsFolder(path) {
@@ -41,7 +41,7 @@ func testPictures(ctx context.Context, c *api.Client, path, column string, persi
 		return test, nil, err
 	}
 	test.CSV = images.Names(files, 2)
-	test.Pictures, leftOut = pictureCells(ctx, c, files)
+	test.Pictures, leftOut = imageCells(ctx, c, files)
 	return test, append(notes, leftOut...), nil
 }
 
@@ -59,7 +59,7 @@ func staysLocal(ctx context.Context, c *api.Client) bool {
 // listed returns the image files named in the table at path. Unless stayHere is set, they may be sent to other machines,
 // so files outside the table's folder are refused.
 func listed(path, label string, stayHere bool) ([]images.File, error) {
-	files, err := images.Listed(path, label, nil)
+	files, err := images.ReadFileList(path, label, nil)
 	if files == nil && err == nil {
 		err = errors.New("the team classifies images, but this table names no image files next to it. Name a folder of images")
 	}
@@ -69,23 +69,23 @@ func listed(path, label string, stayHere bool) ([]images.File, error) {
 	return files, images.CheckInside(path, files)
 }
 
-// openPictures is openInput for a team that predicts from images. For a folder, the input rows are the file names.
-func (j *job) openPictures(ctx context.Context, file *os.File) (err error) {
+// openImages is openInput for a team that predicts from images. For a folder, the input rows are the file names.
+func (j *job) openImages(ctx context.Context, file *os.File) (err error) {
 	var rows io.Reader = file
 	if images.IsFolder(j.Data) || images.HasExtension(j.Data) {
-		j.pictures, err = images.All(j.Data)
-		rows = strings.NewReader(images.Names(j.pictures, 1))
+		j.images, err = images.All(j.Data)
+		rows = strings.NewReader(images.Names(j.images, 1))
 		if j.sample != nil {
-			j.sample.folder = j.pictures
+			j.sample.folder = j.images
 		}
 	} else {
 		j.options.Here = j.options.Here || staysLocal(ctx, j.client) // keep the images here even if a member joins during the run
-		j.pictures, err = listed(j.Data, "", j.options.Here && j.client.IsLocal)
+		j.images, err = listed(j.Data, "", j.options.Here && j.client.IsLocal)
 		if j.sample != nil && err == nil {
 			j.sample.input, _ = openExcerpt(j.Data, j.Layout) // ignore the error: listed has just read this file
 		}
 	}
-	if j.pictures == nil || err != nil {
+	if j.images == nil || err != nil {
 		return cmp.Or(err, errors.New("it contains no image"))
 	}
 	if j.in, err = tablefile.Open(rows, tablefile.Layout{Clean: true}); err == nil {
@@ -94,16 +94,16 @@ func (j *job) openPictures(ctx context.Context, file *os.File) (err error) {
 	return err
 }
 
-// nextPictures encodes the images of the next request, j.pictures[from:from+rows], and advances the progress bar.
-func (j *job) nextPictures(ctx context.Context, from, rows int) []string {
-	j.progress(float64(from+rows) / float64(len(j.pictures)))
-	found, notes := pictureCells(ctx, j.client, j.pictures[from:from+rows])
+// nextImages encodes the images of the next request, j.pictures[from:from+rows], and advances the progress bar.
+func (j *job) nextImages(ctx context.Context, from, rows int) []string {
+	j.progress(float64(from+rows) / float64(len(j.images)))
+	found, notes := imageCells(ctx, j.client, j.images[from:from+rows])
 	j.summary.notes = append(j.summary.notes, notes...)
 	return found
 }
 
-// HasPictures reports whether path is a folder with images.
-func HasPictures(path string) bool {
+// HasImages reports whether path is a folder with images.
+func HasImages(path string) bool {
 	files, _ := images.All(path)
 	return images.IsFolder(path) && files != nil
 }

@@ -20,7 +20,7 @@ func TestImageListCannotEscapeItsFolder(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ofPictures := api.Card{Card: ml.Card{Columns: []ml.Column{ml.PictureColumn()}}}
+	ofPictures := api.Card{Card: ml.Card{Columns: []ml.Column{ml.ImageColumn()}}}
 	for names, isSent := range map[string]bool{
 		"a.jpg b.jpg gone.jpg": true, "contest/images/a.jpg": true, filepath.Join(home, "contest/images/a.jpg"): true,
 		"a.jpg ../../private.jpg": false, "../private.jpg": false, "private.jpg": false, filepath.Join(home, "private.jpg"): false,

@@ -114,12 +114,12 @@ func (in *openedFile) excerpt(layout tablefile.Layout) (e *excerpt) {
 // openInput sets j.in. Unless the input is a pipe, it first scans the whole file to detect each column's format, so that
 // all chunks are parsed alike.
 func (j *job) openInput(ctx context.Context) (err error) {
-	if j.card.IsPictures() {
-		return j.openPictures(ctx, j.input.file)
+	if j.card.IsImageModel() {
+		return j.openImages(ctx, j.input.file)
 	}
 	j.Layout.Partitioned = true
-	if images.HasExtension(j.Data) || j.Layout.Parts(j.Data) == nil && HasPictures(j.Data) {
-		return ErrNoPictures
+	if images.HasExtension(j.Data) || j.Layout.Parts(j.Data) == nil && HasImages(j.Data) {
+		return ErrImagesUnsupported
 	}
 	j.Layout.Names = ml.Names(j.card.Columns)
 	j.Layout.KeepEmptyRows = j.sample == nil // the output lines up with the input, but a submission needs an id in each row

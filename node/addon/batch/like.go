@@ -20,7 +20,7 @@ type plan struct {
 	source             []int                    // for each output column, the index of the reply column to copy, or rowNumber
 	inputs, prediction int                      // number of input columns; index of the prediction in a reply row
 	spelling           map[string]string        // maps each label to its spelling in the sample submission
-	pictureName        func(path string) string // turns an image's path into its name in the output; nil if no column needs it
+	imageName          func(path string) string // turns an image's path into its name in the output; nil if no column needs it
 	hasCommas          bool                     // the sample submission uses decimal commas, as in 0,5
 }
 
@@ -42,8 +42,8 @@ func (s *sample) makePlan(header, labels []string) error {
 		case isLabel:
 			s.plan.source[i] = s.plan.inputs + k
 			numbered = append(numbered, name+" for "+labels[k])
-		case s.plan.pictureName == nil && s.pictureNamer(i) != nil:
-			s.plan.source[i], s.plan.pictureName = 0, s.pictureNamer(i)
+		case s.plan.imageName == nil && s.imageNamer(i) != nil:
+			s.plan.source[i], s.plan.imageName = 0, s.imageNamer(i)
 		default:
 			if err := s.numberRows(i); err != nil {
 				return err
@@ -203,8 +203,8 @@ func (s *sample) cell(column int, answers []string) string {
 	case k == rowNumber:
 		first, _ := strconv.Atoi(s.values[column][0])
 		return strconv.Itoa(first + s.written.rows)
-	case k == 0 && p.pictureName != nil:
-		return p.pictureName(answers[k])
+	case k == 0 && p.imageName != nil:
+		return p.imageName(answers[k])
 	case k < p.inputs:
 		return answers[k]
 	case k == p.prediction && p.spelling != nil:

@@ -64,7 +64,7 @@ func checksum(raw ml.Row) string {
 // A cellColumn is a column of the Parquet output that is converted from the CSV output.
 type cellColumn struct {
 	sheetColumn
-	cell     int                 // index in a row of the CSV output
+	cell     int                   // index in a row of the CSV output
 	cellType *parquetfile.CellType // widened by each cell, unless isKnown; all columns of classes share one
 	isKnown  bool
 }
@@ -241,10 +241,10 @@ func (j *job) isSavedAs(column int, raw, saved ml.Value) bool {
 	if j.forms != nil {
 		form = j.forms[column]
 	}
-	cell := plainCell(table.Spell(raw), form)
+	cell := plainCell(table.FormatRaw(raw), form)
 	if saved.IsUnknown() {
-		return table.IsUnknown(cell)
+		return table.IsMissingNumber(cell)
 	}
 	x, err := strconv.ParseFloat(cell, 64)
-	return cell == table.Spell(saved) || err == nil && saved == ml.Number(x)
+	return cell == table.FormatRaw(saved) || err == nil && saved == ml.Number(x)
 }

@@ -20,11 +20,11 @@ type Test struct {
 
 // Read loads the test set as images or as CSV, whichever the model card calls for. It also returns notes for the user.
 func (t Test) Read(ctx context.Context, c *api.Client, card api.Card) (test api.TestTable, notes []string, err error) {
-	if card.IsPictures() {
-		return testPictures(ctx, c, t.Path, t.Column, t.Persisted)
+	if card.IsImageModel() {
+		return testImages(ctx, c, t.Path, t.Column, t.Persisted)
 	}
-	if tablefile.Parts(t.Path) == nil && HasPictures(t.Path) {
-		return test, nil, ErrNoPictures
+	if tablefile.Parts(t.Path) == nil && HasImages(t.Path) {
+		return test, nil, ErrImagesUnsupported
 	}
 	file, err := os.Open(t.Path)
 	if err != nil {
@@ -59,9 +59,9 @@ func Read(ctx context.Context, path string, card api.Card) (*api.File, error) {
 		return nil, err
 	}
 	text, _, err := j.in.Part(math.MaxInt, pageBytes)
-	if _, more, _ := j.in.Part(1, 1); err == nil && more > 0 || len(j.pictures) > pagePictures {
+	if _, more, _ := j.in.Part(1, 1); err == nil && more > 0 || len(j.images) > pagePictures {
 		return nil, api.NewProblem(http.StatusRequestEntityTooLarge, "this file is too large for the web UI. Split it, or use a terminal: caucus consensus FILE --save OUT.csv")
 	}
-	pictures, notes := pictureCells(ctx, j.client, j.pictures)
+	pictures, notes := imageCells(ctx, j.client, j.images)
 	return &api.File{CSV: text, Forms: j.forms, NeedsBOM: j.bom != "", Notes: append(j.summary.notes, notes...), Pictures: pictures}, err
 }

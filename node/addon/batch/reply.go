@@ -58,7 +58,7 @@ func (j *job) readReply(r reply) (header []string, rows [][]string, err error) {
 	rows = lines[1:]
 	if j.Check || !j.isCompact() {
 		for i, raw := range r.raw {
-			rows[i] = append(table.SpellAll(make([]string, 0, len(header)), raw), rows[i]...)
+			rows[i] = append(table.AppendFormatted(make([]string, 0, len(header)), raw), rows[i]...)
 		}
 	}
 	return header, rows, nil

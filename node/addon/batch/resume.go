@@ -182,7 +182,7 @@ func (j *job) finishWithoutReply() error {
 // countEarlier adds an output row of the previous run to the summary.
 func (j *job) countEarlier(cells []string) {
 	if j.isCompact() && j.Check {
-		cells = append(table.SpellAll(nil, j.skipped), cells[1:]...)
+		cells = append(table.AppendFormatted(nil, j.skipped), cells[1:]...)
 	}
 	switch {
 	case j.sample != nil: // --like output has no vote columns to count

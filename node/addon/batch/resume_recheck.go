@@ -22,11 +22,11 @@ type savedRows struct {
 
 // keepForRecheck adds a row to j.saved, unless that is full or the rows are images.
 func (j *job) keepForRecheck(input, output []string) {
-	if len(j.saved.inputs) >= chunkRows || j.saved.bytes >= chunkBytes || j.card.IsPictures() {
+	if len(j.saved.inputs) >= chunkRows || j.saved.bytes >= chunkBytes || j.card.IsImageModel() {
 		return
 	}
 	if j.isCompact() {
-		input = table.SpellAll(nil, j.skipped)
+		input = table.AppendFormatted(nil, j.skipped)
 	}
 	if size := len(strings.Join(input, "")); size > 0 {
 		j.saved.inputs = append(j.saved.inputs, slices.Clone(input))
@@ -96,7 +96,7 @@ func (j *job) predictsAsSaved(replied, saved []string) bool {
 // isSameResult ignores what a spreadsheet changes when it saves a file: the case of True, and the last digits.
 func isSameResult(a, b string) bool {
 	const tolerance = 1e-6
-	if strings.EqualFold(a, b) || table.IsUnknown(a) && table.IsUnknown(b) {
+	if strings.EqualFold(a, b) || table.IsMissingNumber(a) && table.IsMissingNumber(b) {
 		return true
 	}
 	x, errX := parseNumber(a)

@@ -47,7 +47,7 @@ func (s UploadReader) readUpload(c *gin.Context) (any, error) {
 	}
 	var file *api.File
 	err := s.files.WithBody(s.server, c, func(path string, card api.Card) (err error) {
-		if file, err = Read(c.Request.Context(), path, card); err == nil && card.IsPictures() {
+		if file, err = Read(c.Request.Context(), path, card); err == nil && card.IsImageModel() {
 			file.CSV, file.Notes = s.files.StripDir(file.CSV), s.files.StripDirs(file.Notes)
 		}
 		return err
@@ -57,7 +57,7 @@ func (s UploadReader) readUpload(c *gin.Context) (any, error) {
 
 // readRemote reads a table that was sent from another machine. It refuses folders and images.
 func (s UploadReader) readRemote(c *gin.Context) (*api.File, error) {
-	if c.ContentType() == gin.MIMEMultipartPOSTForm || s.server.Team.Now().Schema.IsPictures() {
+	if c.ContentType() == gin.MIMEMultipartPOSTForm || s.server.Team.CurrentView().Schema.IsImageModel() {
 		return nil, api.NewProblem(http.StatusForbidden, "folders and images can be uploaded only from this node's machine. From here, use a terminal: caucus consensus FOLDER")
 	}
 	return input.ReadFile(c.Request.Body)

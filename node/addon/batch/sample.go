@@ -189,7 +189,7 @@ func (s *sample) isID(column int) bool {
 	name, varies := s.names[column], s.rows < 2 || len(s.values[column]) > 1
 	_, counts := s.countsFrom(column)
 	switch {
-	case name == "" || s.pictureNamer(column) != nil:
+	case name == "" || s.imageNamer(column) != nil:
 		return true
 	case !varies || s.isNamedPrediction(column) || s.isFiller(column):
 		return false
@@ -214,9 +214,9 @@ func (s *sample) hasAnswers(column int) bool {
 	return 2*answers >= len(s.values[column])
 }
 
-// pictureNamer returns a function that names images as a column of the sample submission does: test/7.jpg becomes 7.jpg
+// imageNamer returns a function that names images as a column of the sample submission does: test/7.jpg becomes 7.jpg
 // or 7. It returns nil if the column names no input image.
-func (s *sample) pictureNamer(column int) func(path string) string {
+func (s *sample) imageNamer(column int) func(path string) string {
 	stem := func(path string) string { return strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)) }
 	for _, nameOf := range []func(string) string{filepath.Base, stem} {
 		if slices.ContainsFunc(s.folder, func(f images.File) bool { return slices.Contains(s.values[column], nameOf(f.Path)) }) {

@@ -43,7 +43,7 @@ func (s *sheet) scan(line int, cells []string) error {
 			s.Say("Note: line %d has a control character, which a workbook cannot store. Save as CSV to keep it.", line)
 			s.warned = true
 		}
-		if _, _, ok := s.columns[i].number(cell); !ok && line > 1 && !table.IsUnknown(cell) {
+		if _, _, ok := s.columns[i].number(cell); !ok && line > 1 && !table.IsMissingNumber(cell) {
 			s.columns[i].text = true
 		}
 	}

@@ -25,11 +25,11 @@ const foldsTimeoutInClass = 3 * time.Second
 
 // A Leaderboard has the results of a hidden test that this node or a teammate owns.
 type Leaderboard interface {
-	HasBoard() bool
-	// AwaitBoard delays a request for a short time, until the leaderboard is up to date.
-	AwaitBoard(s *server.Server, c *gin.Context)
-	// OwnerBoard returns what this node's owner may see of it, or nil.
-	OwnerBoard(ctx context.Context) *api.Board
+	HasLeaderboard() bool
+	// AwaitLeaderboard delays a request for a short time, until the leaderboard is up to date.
+	AwaitLeaderboard(s *server.Server, c *gin.Context)
+	// OwnerLeaderboard returns what this node's owner may see of it, or nil.
+	OwnerLeaderboard(ctx context.Context) *api.Board
 }
 
 // A TestReader reads uploaded test files.
@@ -89,15 +89,15 @@ func (s routes) evaluation(c *gin.Context) (*api.Evaluation, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.board.AwaitBoard(s.Server, c)
+	s.board.AwaitLeaderboard(s.Server, c)
 	timeout := foldsTimeout
-	if s.board.HasBoard() {
+	if s.board.HasLeaderboard() {
 		timeout = foldsTimeoutInClass
 	}
 	s.Await(c, timeout, s.evaluator.IsReady)
-	evaluation := s.evaluator.Scoreboard(o)
-	evaluation.MinRows = s.Team.Now().Self.Least
-	evaluation.Board = s.board.OwnerBoard(c.Request.Context())
+	evaluation := s.evaluator.Leaderboard(o)
+	evaluation.MinRows = s.Team.CurrentView().Self.Least
+	evaluation.Board = s.board.OwnerLeaderboard(c.Request.Context())
 	report.AddCells(evaluation)
 	return evaluation, nil
 }
@@ -161,12 +161,12 @@ func (s routes) evaluateTable(c *gin.Context, table api.TestTable) (*api.Evaluat
 	if err != nil {
 		return nil, err
 	}
-	evaluation.MinRows = s.Team.Now().Self.Least
+	evaluation.MinRows = s.Team.CurrentView().Self.Least
 	report.AddCells(evaluation)
 	return evaluation, nil
 }
 
 // isFitting reports whether a voter is still cross-validating. With o.Here no teammate is asked, so only this node counts.
 func isFitting(v *team.View, o consensus.Options) bool {
-	return v.Self.IsFitting() || !o.Here && v.AnyIsFitting()
+	return v.Self.IsCrossValidating() || !o.Here && v.AnyIsCrossValidating()
 }

@@ -32,7 +32,7 @@ type Settings struct {
 	Dates func() []float64
 }
 
-// An Outcome is the result of Change. Before using it, the caller must have the test's owner confirm Impact.Question, if
+// An Outcome is the result of Change. Before using it, the caller must have the test's owner confirm Impact.Confirmation, if
 // there is one. It must save State before it offers members the training table.
 type Outcome struct {
 	State   State
@@ -52,7 +52,7 @@ func Change(old State, w Settings) (Outcome, error) {
 	o.Impact = Impact{tests: len(old.Tests), EndsContest: w.NewContest && old.Tests != nil, EndsHandOut: old.HandsOut && !s.HandsOut}
 	if w.Source == nil {
 		s.markTrainedOn(w.Learns)
-		if t := w.Test; t != nil && t.pictures == nil {
+		if t := w.Test; t != nil && t.images == nil {
 			o.listTestAnswers(t.cells, t.answer, t.unused, t.asked.Has)
 		}
 		return o, nil

@@ -117,7 +117,7 @@ func playEdits(t *testing.T, shape shape, seed uint64, asked map[string]int) {
 		if after, _ := json.Marshal(k.state); !bytes.Equal(before, after) {
 			t.Fatalf("seed %d, %v: the old state has changed", seed, steps)
 		}
-		if outcome.Impact.Question() != nil {
+		if outcome.Impact.Confirmation() != nil {
 			if !replacesHiddenRows(now, isOut) {
 				asked[steps[len(steps)-1]]++
 			}
@@ -151,7 +151,7 @@ func TestEditedColumnKeepsSplitWithoutIDs(t *testing.T) {
 		first := k.handOut(text(headerWithoutID, rows, withoutID), byStatus)
 		slices.Reverse(rows)
 		second := k.take(k.settings(text(headerWithoutID, rows, line), "", byStatus))
-		if !slices.Equal(first, firstCells(second.Offered)) || second.Impact.Question() != nil {
+		if !slices.Equal(first, firstCells(second.Offered)) || second.Impact.Confirmation() != nil {
 			t.Errorf("%s: %+v", name, second.Impact)
 		}
 	}
@@ -183,7 +183,7 @@ func TestRenamedColumnKeepsSplitOrNeedsConsent(t *testing.T) {
 			rows[i].amount *= factor
 		}
 		second := k.take(k.settings(text("paid,age,job,Status", rows, withoutID), "", byStatus))
-		if asks := second.Impact.Question() != nil; asks != (factor != 1) || !asks && !slices.Equal(first, firstCells(second.Offered)) {
+		if asks := second.Impact.Confirmation() != nil; asks != (factor != 1) || !asks && !slices.Equal(first, firstCells(second.Offered)) {
 			t.Errorf("with the factor %v: %+v", factor, second.Impact)
 		}
 	}
@@ -233,7 +233,7 @@ func TestReleasingWithheldDataNeedsConsent(t *testing.T) {
 				w = k.settings(s.table, s.test, s.options)
 			}
 			w.NewContest, got = s.isNew, ""
-			if q := k.take(w).Impact.Question(); q != nil {
+			if q := k.take(w).Impact.Confirmation(); q != nil {
 				got = q.Text
 			}
 			if k.state.Tests == nil {
@@ -305,7 +305,7 @@ func TestHiddenCountOfDuplicateRowsIsStable(t *testing.T) {
 		for kind := range hidden {
 			hidden[kind] -= strings.Count(string(outcome.Offered.CSV), kind)
 		}
-		if q := outcome.Impact.Question(); q != nil {
+		if q := outcome.Impact.Confirmation(); q != nil {
 			t.Error(q)
 		}
 		return hidden

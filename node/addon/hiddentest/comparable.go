@@ -138,7 +138,7 @@ func (t *Test) hashColumns(indexes []int) map[uint64]uint64 {
 	}
 	hashes := map[uint64]uint64{}
 	for i, id := range distinct(t.ids) {
-		if hashes[id] = t.hashes[i]; t.pictures == nil {
+		if hashes[id] = t.hashes[i]; t.images == nil {
 			hashes[id] = rowmatch.PrintedHash(ml.Row(table.Pick(t.asked.Values[i], indexes)))
 		}
 	}

@@ -2,14 +2,14 @@ package hiddentest
 
 import "fmt"
 
-// A consequence is one sentence of a Question, as two formats that take the same values.
+// A consequence is one sentence of a ConfirmationError, as two formats that take the same values.
 type consequence struct {
 	shown string
 	// hashed goes into the code for --yes. It is the wording of 0.7.0, and must never change: scripts contain those codes.
 	hashed string
 }
 
-// A warning collects the sentences of a Question.
+// A warning collects the sentences of a ConfirmationError.
 type warning struct{ shown, hashed []string }
 
 func (w *warning) add(c consequence, values ...any) {

@@ -12,7 +12,7 @@ func TestConfirmationCodesOutliveTheirWording(t *testing.T) {
 		"bdf960": {Columns: []string{"Phone"}},
 		"a82e40": {EndsContest: true, Drawn: 30, Asked: 12, HiddenRows: 2},
 	} {
-		if q := news.Question(); q.Code != want {
+		if q := news.Confirmation(); q.Code != want {
 			t.Errorf("%q has the code %s, want %s", q.Text, q.Code, want)
 		}
 	}

@@ -106,7 +106,7 @@ func (c *change) units() []int32 {
 
 func asOf(isNumber bool) string {
 	if isNumber {
-		return dataset.AsNumber
+		return dataset.Regression
 	}
-	return dataset.AsLabels
+	return dataset.Classification
 }

@@ -158,7 +158,7 @@ func (t *HandOut) EditsSince(old *HandOut) string {
 	}
 	m.FindRows(t.Target, now.without(t.Target).Names) // any column with unique values may serve as the id
 	inColumns, _ := m.columnEdits(before.Names, now.Names)
-	return strings.Join(append(m.countAllEdits(t.Target).phrases(t.As == dataset.AsNumber), inColumns...), ", ")
+	return strings.Join(append(m.countAllEdits(t.Target).phrases(t.As == dataset.Regression), inColumns...), ", ")
 }
 
 // hashed returns the hashes of the table's cells, or nil if it cannot be parsed.

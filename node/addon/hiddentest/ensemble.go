@@ -150,12 +150,12 @@ func (t *Test) baselinePrediction(card ml.Card, own predictionSet) (answer strin
 		return answer
 	}
 	slices.Sort(numbers)
-	return ml.Number(ml.Digits(numbers[len(numbers)/2], 2)).String()
+	return ml.Number(ml.RoundSignificant(numbers[len(numbers)/2], 2)).String()
 }
 
 // gradeBaseline returns the score of predicting one value for every row.
 func (t *Test) gradeBaseline(v *team.View, answer string) float64 {
-	b := vote.Ballot{Label: v.LabelOf(answer)}
+	b := vote.Ballot{Label: v.ClassIndex(answer)}
 	if t.isNumber {
 		b.Number, _ = ml.ReadNumber(answer)
 	} else if b.Label < 0 {

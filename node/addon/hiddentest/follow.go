@@ -19,7 +19,7 @@ import (
 // topicNextBoard is topicBoard as a long poll, since 0.7.0. The request is an Audience, a space, and the digest of the
 // leaderboard JSON that the caller has. The reply comes once the leaderboard has another digest. It is compressed by zlib
 // with the caller's JSON as the dictionary, so it is little larger than the change.
-var topicNextBoard = cluster.Topic{Name: "next-board", Question: topicBoard.Question, Answer: topicBoard.Answer}
+var topicNextBoard = cluster.Topic{Name: "next-board", Request: topicBoard.Request, Reply: topicBoard.Reply}
 
 const (
 	checkInterval = time.Second     // how often the test's owner looks for a change, while somebody watches
@@ -27,11 +27,11 @@ const (
 	maxBoardBytes = 4 << 20
 )
 
-// Board returns the leaderboard that this node shows: see boardOwner. It returns nil if none is available, or if the audience
+// Leaderboard returns the leaderboard that this node shows: see boardOwner. It returns nil if none is available, or if the audience
 // may not see it.
-func (c *Contest) Board(ctx context.Context, to Audience) *api.Board {
-	switch owner := c.boardOwner(c.team.Now()); {
-	case owner == c.team.Now().Self.ID, owner == "" && to == Owner && c.scorekeeper != nil:
+func (c *Contest) Leaderboard(ctx context.Context, to Audience) *api.Board {
+	switch owner := c.boardOwner(c.team.CurrentView()); {
+	case owner == c.team.CurrentView().Self.ID, owner == "" && to == Owner && c.scorekeeper != nil:
 		return c.markOwn(c.scorekeeper.board(to), to)
 	case owner != "":
 		ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
@@ -64,17 +64,17 @@ func parseBoard(text []byte) (board *api.Board) {
 }
 
 func (c *Contest) markOwn(board *api.Board, to Audience) *api.Board {
-	self := string(c.team.Now().Self.ID)
+	self := string(c.team.CurrentView().Self.ID)
 	for i := 0; board != nil && i < len(board.Entries); i++ {
 		board.Entries[i].Own = board.Entries[i].Node == self && to != Guests
 	}
 	return board
 }
 
-// follow calls show with the result of Board, now and after each change, until ctx ends. It may repeat a leaderboard.
+// follow calls show with the result of Leaderboard, now and after each change, until ctx ends. It may repeat a leaderboard.
 func (c *Contest) follow(ctx context.Context, to Audience, show func(*api.Board)) {
 	for ctx.Err() == nil {
-		v, pause := c.team.Now(), checkInterval
+		v, pause := c.team.CurrentView(), checkInterval
 		if owner := c.boardOwner(v); owner != "" && owner != v.Self.ID {
 			pause = pollInterval
 			if caucus.CompareVersions(c.team.Cluster.Program(owner), "0.7.0") >= 0 {
@@ -82,7 +82,7 @@ func (c *Contest) follow(ctx context.Context, to Audience, show func(*api.Board)
 			}
 		}
 		if ctx.Err() == nil {
-			show(c.Board(ctx, to))
+			show(c.Leaderboard(ctx, to))
 			sleep(ctx, pause)
 		}
 	}

@@ -79,7 +79,7 @@ func (t *HandOut) Save(dir string) (path string, err error) {
 
 // saveAsTaken saves t as the table that this node will train on at its next start.
 func (t *HandOut) saveAsTaken(dir string) error {
-	if takenOffer(dir) == t.Offer && Taken(dir) != nil {
+	if takenOffer(dir) == t.Offer && LoadHandOut(dir) != nil {
 		return nil
 	}
 	if _, err := t.Save(dir); err != nil {
@@ -102,8 +102,8 @@ func takenOffer(dir string) (o Offer) {
 	return o
 }
 
-// Taken returns the table that a node has got from a teammate. It is nil if there is none, or if it is damaged.
-func Taken(dir string) *HandOut {
+// LoadHandOut returns the table that a node has got from a teammate. It is nil if there is none, or if it is damaged.
+func LoadHandOut(dir string) *HandOut {
 	t := &HandOut{Offer: takenOffer(dir)}
 	if t.CSV, _ = os.ReadFile(filepath.Join(dir, t.Digest+".csv")); t.digest() != t.Digest {
 		return nil

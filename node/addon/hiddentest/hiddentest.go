@@ -1,9 +1,9 @@
 // Package hiddentest runs a Kaggle-style competition: one member, the organiser, hands out a training table to the others,
 // and ranks their models on a hidden test set.
 //
-//	Load ──> State ──────┐                        ┌─> a Question for the organiser, if private data would be sent
+//	Load ──> State ──────┐                        ┌─> a ConfirmationError for the organiser, if private data would be sent
 //	                     ├──Change──> Outcome ────┼─> State ──WithTest──> State ──Commit──> the disk; then the Gate opens
-//	the file ─> Settings ┘                        ├─> HandOut ──GET /hand-out──> Take ──> a member's own table
+//	the file ─> Settings ┘                        ├─> HandOut ──GET /hand-out──> FetchHandOut ──> a member's own table
 //	                                              └─> Test ──its rows──> each member ──votes──> leaderboard, package scoring
 //	a file or folder ──OpenTest───────────────────────^
 //
@@ -39,7 +39,7 @@ import (
 )
 
 // topicTable requests the competition's training table from the test's owner. The reply is an encrypted HandOut.
-var topicTable = cluster.Topic{Name: "table", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentTables)}
+var topicTable = cluster.Topic{Name: "table", Request: cluster.SingleItem(api.SentNothing), Reply: cluster.SingleItem(api.SentTables)}
 
 // Config describes this node's role in a competition. The zero value is an ordinary member with its own table.
 type Config struct {
@@ -138,13 +138,13 @@ func (c *Contest) organiserOf(v *team.View) (found *team.Member) {
 			found = m
 		}
 	}
-	if m := v.Member(last); c.team.Cluster.Knows(last) && (m == nil || !m.Online || m.CardPending) {
+	if m := v.Member(last); c.team.Cluster.IsKnownMember(last) && (m == nil || !m.Online || m.CardPending) {
 		return nil
 	}
-	if found != nil && found.HandsOut != "" && c.team.Cluster.Knows(last) {
+	if found != nil && found.HandsOut != "" && c.team.Cluster.IsKnownMember(last) {
 		return nil
 	}
-	if found != nil && !c.team.Cluster.Knows(c.firstOrganiser) {
+	if found != nil && !c.team.Cluster.IsKnownMember(c.firstOrganiser) {
 		c.firstOrganiser = found.ID
 	}
 	return found
@@ -197,12 +197,12 @@ func (c *Contest) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	v := c.team.Now()
+	v := c.team.CurrentView()
 	m, offer := c.organiserOf(v), Offer{}
 	if m == nil {
 		m = v.Self
 	}
-	if m.Predicts() {
+	if m.HasTarget() {
 		offer = Offer{Target: m.Target, As: asOf(m.Number != nil)}
 	}
 	if m.HandsOut != "" {
@@ -230,7 +230,7 @@ func (c *Contest) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func (c *Contest) hasNewTable(m *team.Member) bool {
-	organiser := c.organiserOf(c.team.Now())
+	organiser := c.organiserOf(c.team.CurrentView())
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return organiser != nil && organiser.ID == m.ID && !organiser.CardPending && organiser.HandsOut != "" && organiser.HandsOut != c.next.Digest
@@ -263,7 +263,7 @@ func (c *Contest) fetch(ctx context.Context, m *team.Member) error {
 
 // FetchTable downloads the team's training table for this node's next start, unless it has that table already.
 func (c *Contest) FetchTable(ctx context.Context) error {
-	m := c.organiserOf(c.team.Now())
+	m := c.organiserOf(c.team.CurrentView())
 	if m == nil || !c.hasNewTable(m) {
 		return nil
 	}
@@ -299,6 +299,6 @@ func (c *Contest) NewTableNotice() string {
 // IsHandedOut reports whether the team has a competition that supplies a training table, so that a new member need not bring
 // one.
 func (c *Contest) IsHandedOut() bool {
-	m := c.organiserOf(c.team.Now())
+	m := c.organiserOf(c.team.CurrentView())
 	return m != nil && m.HandsOut != ""
 }

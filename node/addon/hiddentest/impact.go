@@ -37,7 +37,7 @@ type Impact struct {
 	EndsHandOut     bool
 	Edits           string // summary of what has changed in the training table and the hidden test; may be empty
 
-	// Hashed into Question.Code, so that a confirmation is valid for only one change.
+	// Hashed into Confirmation.Code, so that a confirmation is valid for only one change.
 	tests   int    // number of tests so far, so that each new competition needs a different confirmation code
 	content string // fingerprint of the file if private rows would be sent, so that editing the file voids a confirmation
 	table   string // the same fingerprint if the owner has released another table's column of the same name
@@ -46,8 +46,8 @@ type Impact struct {
 	unasked090    []string // those of Columns that releases up to 0.9.0 did not ask about
 }
 
-// A Question is the error returned for a change that the test's owner must confirm first.
-type Question struct {
+// A ConfirmationError is the error returned for a change that the test's owner must confirm first.
+type ConfirmationError struct {
 	Text string
 	Code string // the value for --yes that confirms exactly this question
 
@@ -56,21 +56,21 @@ type Question struct {
 }
 
 // Accepts reports whether code confirms q.
-func (q *Question) Accepts(code string) bool {
+func (q *ConfirmationError) Accepts(code string) bool {
 	return code != "" && (code == q.Code || slices.Contains(q.earlierCodes, code))
 }
 
-func (q *Question) Error() string {
+func (q *ConfirmationError) Error() string {
 	return fmt.Sprintf("%s\nNothing has changed so far. %sTo agree, add --yes %s", q.Text, q.advice, q.Code)
 }
 
-// Question returns the warning that the test's owner must confirm before the change applies, or nil.
-func (n Impact) Question() *Question {
+// Confirmation returns the warning that the test's owner must confirm before the change applies, or nil.
+func (n Impact) Confirmation() *ConfirmationError {
 	w := n.warning()
 	if w.shown == nil {
 		return nil
 	}
-	q := &Question{Text: strings.Join(w.shown, " "), Code: n.code(), earlierCodes: n.earlierCodes()}
+	q := &ConfirmationError{Text: strings.Join(w.shown, " "), Code: n.code(), earlierCodes: n.earlierCodes()}
 	if columns := slices.Concat(n.Columns, n.UnsureColumns, n.Answers); len(columns) > 0 {
 		q.advice = fmt.Sprintf("To keep that here, add --drop %q. ", "+"+shell.Columns(columns))
 	}

@@ -16,7 +16,7 @@ import (
 // inspect checks a test file for mistakes that would make its scores meaningless, and adds notes or returns an error.
 func (t *Test) inspect(own ml.Card) error {
 	hasColumn := func(c ml.Column) bool { return t.asked.Has(c.Name) }
-	if !own.IsPictures() && len(own.Columns) > 0 && !slices.ContainsFunc(own.Columns, hasColumn) {
+	if !own.IsImageModel() && len(own.Columns) > 0 && !slices.ContainsFunc(own.Columns, hasColumn) {
 		return fmt.Errorf("%s has the target, but none of the features (%s). Merge it with the file that has them",
 			t.path, phrase.Names(ml.Names(own.Columns)))
 	}
@@ -47,7 +47,7 @@ func (t *Test) inspect(own ml.Card) error {
 
 // givenAwayBy returns a column that determines the target in the test but not in the training table, or "".
 func (t *Test) givenAwayBy(own ml.Card) string {
-	if own.IsPictures() {
+	if own.IsImageModel() {
 		return ""
 	}
 	facts := cmp.Or(own.Facts, &ml.Facts{})
@@ -58,7 +58,7 @@ func (t *Test) givenAwayBy(own ml.Card) string {
 			cells[i] = row[j].String()
 		}
 		errors := 1.0
-		if facts.Relies == nil || facts.GiveAway != nil || slices.Contains(facts.Relied(), column.Name) {
+		if facts.Relies == nil || facts.GiveAway != nil || slices.Contains(facts.ImportantFeatures(), column.Name) {
 			errors = 1 - own.Accuracy // the model may rely on this column, so expect the column alone to be as accurate
 		}
 		if t.asked.Has(column.Name) && !slices.Contains(facts.GiveAway, column.Name) && decides(cells, t.answers, errors) {

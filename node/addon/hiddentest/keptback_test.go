@@ -11,14 +11,14 @@ import (
 )
 
 // question returns what the keeper is asked about a table. It is empty if she is asked nothing.
-func (k *keeper) question(table string) hiddentest.Question {
+func (k *keeper) question(table string) hiddentest.ConfirmationError {
 	k.t.Helper()
 	outcome, err := hiddentest.Change(k.state, k.settings(table, "", byStatus))
 	check(k.t, err)
-	if q := outcome.Impact.Question(); q != nil {
+	if q := outcome.Impact.Confirmation(); q != nil {
 		return *q
 	}
-	return hiddentest.Question{}
+	return hiddentest.ConfirmationError{}
 }
 
 func withoutID(l loan) string { return fmt.Sprint(l.amount, ",", l.age, ",", l.job, ",", l.status) }

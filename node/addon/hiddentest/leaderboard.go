@@ -18,7 +18,7 @@ import (
 
 // topicBoard asks the hidden test's owner for the leaderboard. It sends an Audience, and gets an api.Board in JSON, or
 // null.
-var topicBoard = cluster.Topic{Name: "board", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentBoards)}
+var topicBoard = cluster.Topic{Name: "board", Request: cluster.SingleItem(api.SentNothing), Reply: cluster.SingleItem(api.SentBoards)}
 
 // An Audience says who views the hidden test's leaderboard, which decides how much it shows.
 type Audience string
@@ -31,8 +31,10 @@ const (
 	archive Audience = "archive" // like Owner, but the leaderboard includes removed members
 )
 
-// HasBoard reports whether there is a leaderboard, that is, whether this node or a teammate owns a hidden test.
-func (c *Contest) HasBoard() bool { return c.scorekeeper != nil || c.organiserOf(c.team.Now()) != nil }
+// HasLeaderboard reports whether there is a leaderboard, that is, whether this node or a teammate owns a hidden test.
+func (c *Contest) HasLeaderboard() bool {
+	return c.scorekeeper != nil || c.organiserOf(c.team.CurrentView()) != nil
+}
 
 func (c *Contest) handleBoard(_ context.Context, _ identity.ID, to []byte) ([]byte, error) {
 	switch {
@@ -44,7 +46,7 @@ func (c *Contest) handleBoard(_ context.Context, _ identity.ID, to []byte) ([]by
 	return json.Marshal(c.scorekeeper.board(Members))
 }
 
-// Forget removes a member from this node's leaderboard, and reports whether it was listed. The archive (Marks) keeps it.
+// Forget removes a member from this node's leaderboard, and reports whether it was listed. The archive (ScoreArchive) keeps it.
 func (c *Contest) Forget(idOrName string) bool {
 	k := c.scorekeeper
 	if k == nil {
@@ -68,7 +70,7 @@ func (c *Contest) Forget(idOrName string) bool {
 }
 
 func (k *scorekeeper) board(to Audience) *api.Board {
-	v := k.team.Now()
+	v := k.team.CurrentView()
 	if to == Guests && (v.Self.MembersOnly || k.localOnly) {
 		return nil
 	}
@@ -110,7 +112,7 @@ func (r result) entry(id identity.ID, isNumber, isOwner bool) api.Entry {
 	return e
 }
 
-// referenceName matches the names that a reader could take for Board.Together or Board.Always. Scripts join on the
+// referenceName matches the names that a reader could take for Leaderboard.Together or Leaderboard.Always. Scripts join on the
 // names in the CSV file, so "ensemble" and "baseline" stay as they are: their rank tells them from those rows.
 var referenceName = regexp.MustCompile(`(?i)\b(together|always)\b`)
 
@@ -151,9 +153,9 @@ func rank(board *api.Board, organiser string, isExact bool) {
 func formatScore(figure float64, isNumber, isExact bool) (float64, string) {
 	switch {
 	case isNumber && isExact:
-		return figure, ml.Thousands(ml.Number(ml.Digits(figure, 4)).String())
+		return figure, ml.Thousands(ml.Number(ml.RoundSignificant(figure, 4)).String())
 	case isNumber:
-		figure = ml.Digits(figure, 2)
+		figure = ml.RoundSignificant(figure, 2)
 		return figure, ml.Thousands(ml.Number(figure).String())
 	case isExact:
 		return figure, fmt.Sprintf("%.1f%%", 100*figure)

@@ -103,9 +103,9 @@ func (k *scorekeeper) measureDue(_ context.Context, v *team.View) {
 	defer k.mu.Unlock()
 	// Forget only members that have left the team. A member that restarts shows its old version for a moment, and without its
 	// reply it would be measured again for that version.
-	maps.DeleteFunc(k.replies, func(id identity.ID, _ reply) bool { return v.Member(id) == nil && !k.team.Cluster.Knows(id) })
+	maps.DeleteFunc(k.replies, func(id identity.ID, _ reply) bool { return v.Member(id) == nil && !k.team.Cluster.IsKnownMember(id) })
 	for id, r := range k.results {
-		if r.IsMailed && !r.IsRemoved && !k.team.Knows(id) {
+		if r.IsMailed && !r.IsRemoved && !k.team.IsKnownMember(id) {
 			r.IsRemoved = true
 			k.results[id] = r
 			k.save()
@@ -130,7 +130,7 @@ func (k *scorekeeper) answerer(v *team.View, m *team.Member) (_ *team.Member, wh
 	case m.MaxRows > 0:
 		return m, "its rate limit allows too few rows per minute"
 	}
-	answerers, whyNot := collect.Answerers(v, m, k.localOnly || m.IsMailed())
+	answerers, whyNot := collect.VoteSources(v, m, k.localOnly || m.IsMailed())
 	if whyNot != "" {
 		return m, whyNot
 	}
@@ -225,10 +225,10 @@ func (k *scorekeeper) ask(ctx context.Context, v *team.View, m *team.Member) (pr
 	}
 	predicted = k.test.predictionSetOf(v, ballots)
 	r = k.test.score(v, m, ballots, predicted)
-	r.Columns = slices.DeleteFunc(ml.Names(m.Columns), func(name string) bool { return m.IsPictures() || !k.test.asked.Has(name) })
+	r.Columns = slices.DeleteFunc(ml.Names(m.Columns), func(name string) bool { return m.IsImageModel() || !k.test.asked.Has(name) })
 	predicted.Used = k.test.hashColumns(k.test.findColumns(r.Columns))
 	r.ByCopy = m.LentInUse != nil
-	if !m.IsPictures() {
+	if !m.IsImageModel() {
 		r.Lacks = reach.Printable(m.Lacks(k.test.asked.Names), 60)
 	}
 	for i, p := range predictions { // hash the probabilities too, because the voting weights depend on them

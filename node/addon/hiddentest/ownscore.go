@@ -17,12 +17,12 @@ import (
 
 // topicScore asks the hidden test's owner for the asker's own score, an api.Mark. The request is the asker's Member.Version.
 // The leaderboard has the same score, but does not say which of a member's models earned it.
-var topicScore = cluster.Topic{Name: "mark", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentBoards)}
+var topicScore = cluster.Topic{Name: "mark", Request: cluster.SingleItem(api.SentNothing), Reply: cluster.SingleItem(api.SentBoards)}
 
 // AskScore returns the result of this node's model on the organiser's test. It waits until the model is measured.
 func AskScore(ctx context.Context, t *team.Team, organiser identity.ID) (score *api.Mark, err error) {
 	const maxBytes = 4000
-	answer, err := t.Cluster.Ask(ctx, organiser, topicScore, fmt.Append(nil, t.Now().Self.Version))
+	answer, err := t.Cluster.Ask(ctx, organiser, topicScore, fmt.Append(nil, t.CurrentView().Self.Version))
 	if err != nil {
 		return nil, err
 	}
@@ -64,10 +64,10 @@ func (k *scorekeeper) scoreOf(id identity.ID, version string) *api.Mark {
 	return &api.Mark{Figure: entry.Figure, Text: entry.Text, Reason: r.Reason, Test: test, IsOutdated: isOutdated}
 }
 
-// MaxTries is how many of a member's models are remembered, by its own node and by the test's owner.
-const MaxTries = 50
+// MaxSubmissions is how many of a member's models are remembered, by its own node and by the test's owner.
+const MaxSubmissions = 50
 
-// earlierAnswers returns the value for now.Earlier: the hashes of the member's last MaxTries earlier sets of predictions.
+// earlierAnswers returns the value for now.Earlier: the hashes of the member's last MaxSubmissions earlier sets of predictions.
 // The list restarts when the test changes. An old model then earns a new score, so going back to it counts as a try.
 func earlierAnswers(old, now result) []uint64 {
 	if old.Tries == 0 || old.Asked != now.Asked {
@@ -75,5 +75,5 @@ func earlierAnswers(old, now result) []uint64 {
 	}
 	all := slices.DeleteFunc(slices.Clone(old.Earlier), func(hash uint64) bool { return hash == old.Answers })
 	all = append(all, old.Answers)
-	return all[max(0, len(all)-MaxTries):]
+	return all[max(0, len(all)-MaxSubmissions):]
 }

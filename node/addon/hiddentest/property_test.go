@@ -47,7 +47,7 @@ func restartWithEdits(t *testing.T, seed uint64, counts *tally) {
 		edits := s.edit()
 		outcome, err := hiddentest.Change(k.state, k.settings(s.csv(), "", byStatus))
 		check(t, err)
-		isAsked := outcome.Impact.Question() != nil
+		isAsked := outcome.Impact.Confirmation() != nil
 		leaked := truth.leaked(s, outcome.Offered)
 		counts.all++
 		switch {

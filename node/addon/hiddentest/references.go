@@ -133,7 +133,7 @@ func (k *scorekeeper) updateReferences(ctx context.Context) {
 		case key.paid == spent:
 			r = references{Answer: last.Answer, Always: last.Always, isWithheld: len(counted) > 1}
 		default:
-			r, spent = k.measureReferences(k.team.Now(), counted), key.paid
+			r, spent = k.measureReferences(k.team.CurrentView(), counted), key.paid
 		}
 		r.key = key
 		k.saveVotes(referencesFile(k.test.board), r)
@@ -174,8 +174,8 @@ func (k *scorekeeper) measureReferences(v *team.View, counted results) (r refere
 	return r
 }
 
-// IsBoardReady is like IsReady, but also requires the ensemble score to be up to date.
-func (c *Contest) IsBoardReady(v *team.View) bool {
+// IsLeaderboardReady is like IsReady, but also requires the ensemble score to be up to date.
+func (c *Contest) IsLeaderboardReady(v *team.View) bool {
 	if isReady := c.IsReady(v); !isReady || c.scorekeeper == nil {
 		return isReady
 	}

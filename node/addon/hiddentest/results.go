@@ -192,7 +192,7 @@ func readResults(path string) (results, error) {
 func (k *scorekeeper) recordResult(m *team.Member, r result, predicted predictionSet, hasAnswered bool) {
 	k.followToken(false) // first, since it may need m's old result to recognise the team after a change of token
 	old, isKnown := k.results[m.ID]
-	if !isKnown && len(k.results) >= maxResults || !k.team.Knows(m.ID) {
+	if !isKnown && len(k.results) >= maxResults || !k.team.IsKnownMember(m.ID) {
 		return
 	}
 	r.Model, r.Tries = m.Kind, old.Tries
@@ -231,7 +231,7 @@ func (k *scorekeeper) outlastsEdit(m *team.Member, old, now result) bool {
 	case old.IsOutdated:
 		return old.Table != now.Table
 	case old.EditedRows > 0 && len(now.Columns) == len(old.Columns):
-		isRetrained := m.Digest != "" && m.Digest == k.team.Now().Self.Digest // the new table can give the same model
+		isRetrained := m.Digest != "" && m.Digest == k.team.CurrentView().Self.Digest // the new table can give the same model
 		if isRetrained || old.EditedRows <= k.test.tolerance() {
 			return false
 		}
@@ -277,10 +277,10 @@ func (k *scorekeeper) save() {
 	}
 }
 
-// Marks returns the leaderboards of all hidden tests that this node has run, oldest first, with exact scores and removed
+// ScoreArchive returns the leaderboards of all hidden tests that this node has run, oldest first, with exact scores and removed
 // members.
-func (c *Contest) Marks() []api.Marks {
-	self, all := c.team.Now().Self, []api.Marks{}
+func (c *Contest) ScoreArchive() []api.Marks {
+	self, all := c.team.CurrentView().Self, []api.Marks{}
 	for i, kept := range c.State.Tests {
 		marks := api.Marks{Number: i + 1, Began: kept.Began, Source: kept.Source, IsCurrent: c.Test != nil && c.Test.board == kept.Board}
 		if marks.IsCurrent {
@@ -330,7 +330,7 @@ func (k *scorekeeper) followToken(hasRemoved bool) {
 	}
 	isSame, hasChanged := map[teamID]bool{k.teams[1]: hasRemoved}, false
 	for id, r := range k.results {
-		isSame[r.Team] = isSame[r.Team] || r.Team != now && k.team.Cluster.Knows(id)
+		isSame[r.Team] = isSame[r.Team] || r.Team != now && k.team.Cluster.IsKnownMember(id)
 	}
 	for id, r := range k.results {
 		if r.Team != now && (id == k.team.Folder.Key().ID() || isSame[r.Team] && r.Team.Number < now.Number) {

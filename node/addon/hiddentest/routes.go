@@ -51,9 +51,9 @@ func (s routes) add() {
 // board serves the leaderboard. Even the test's owner gets scores rounded to two digits, as the web UI may be on a projector.
 func (s routes) board(c *gin.Context) (any, error) {
 	if s.HasPassword(c.Request) {
-		return s.test.Board(c.Request.Context(), Members), nil
+		return s.test.Leaderboard(c.Request.Context(), Members), nil
 	}
-	board := s.test.Board(c.Request.Context(), Guests)
+	board := s.test.Leaderboard(c.Request.Context(), Guests)
 	if board != nil {
 		s.CountSent(c, api.SentBoards, 1)
 	}
@@ -78,21 +78,21 @@ func (s routes) guestEvents(c *gin.Context) (any, error) {
 
 // marks lists the leaderboards of this node's hidden tests, past and present.
 func (s routes) marks(c *gin.Context) (any, error) {
-	s.test.AwaitBoard(s.Server, c)
-	return s.test.Marks(), nil
+	s.test.AwaitLeaderboard(s.Server, c)
+	return s.test.ScoreArchive(), nil
 }
 
 // marksFile serves one leaderboard as a download, such as /marks/1.csv. "caucus marks 1 --save" writes the same file.
 func (s routes) marksFile(c *gin.Context) (any, error) {
-	s.test.AwaitBoard(s.Server, c)
-	name, all := c.Param("name"), s.test.Marks()
+	s.test.AwaitLeaderboard(s.Server, c)
+	name, all := c.Param("name"), s.test.ScoreArchive()
 	ending := path.Ext(name)
 	kind := map[string]string{".csv": "text/csv", ".html": "text/html"}[ending]
 	number, err := strconv.Atoi(strings.TrimSuffix(name, ending))
 	if err != nil || kind == "" || number < 1 || number > len(all) {
 		return nil, api.NewProblem(http.StatusNotFound, fmt.Sprintf("there is no leaderboard %.40q. GET /marks lists them: request one by its number, such as /marks/1.csv", name))
 	}
-	file, err := report.BoardFile(all[number-1].Board, ending, s.Version, time.Now())
+	file, err := report.LeaderboardFile(all[number-1].Board, ending, s.Version, time.Now())
 	if err != nil {
 		return nil, err
 	}
@@ -101,10 +101,10 @@ func (s routes) marksFile(c *gin.Context) (any, error) {
 	return nil, nil
 }
 
-// AwaitBoard delays a request until the leaderboard is up to date, or boardTimeout has passed.
-func (c *Contest) AwaitBoard(s *server.Server, request *gin.Context) {
-	s.Await(request, boardTimeout, c.IsBoardReady)
+// AwaitLeaderboard delays a request until the leaderboard is up to date, or boardTimeout has passed.
+func (c *Contest) AwaitLeaderboard(s *server.Server, request *gin.Context) {
+	s.Await(request, boardTimeout, c.IsLeaderboardReady)
 }
 
-// OwnerBoard returns the leaderboard for this node's owner.
-func (c *Contest) OwnerBoard(ctx context.Context) *api.Board { return c.Board(ctx, Owner) }
+// OwnerLeaderboard returns the leaderboard for this node's owner.
+func (c *Contest) OwnerLeaderboard(ctx context.Context) *api.Board { return c.Leaderboard(ctx, Owner) }

@@ -46,7 +46,7 @@ func (t *Test) predictionSetOf(v *team.View, ballots []vote.Ballot) predictionSe
 			p.Said[id] = strconv.FormatFloat(b.Predicted(), 'g', -1, 64)
 		case b.Abstain != "":
 			p.Said[id] = ""
-		case b.Label == v.LabelOf(t.answers[i]):
+		case b.Label == v.ClassIndex(t.answers[i]):
 			p.Said[id] = t.answers[i]
 		default:
 			p.Said[id] = v.Labels[b.Label]

@@ -265,7 +265,7 @@ func TestHandedOutTableIsPlainCSVWithoutDroppedColumns(t *testing.T) {
 	out, err := split(t, file, "", dataset.Options{Drop: []string{"Secret"}})
 	check(t, err)
 	lines := strings.Split(strings.TrimSpace(string(out.CSV)), "\n")
-	if lines[0] != "id,amount,job,Status" || len(lines) != 71 || out.Target != "Status" || out.As != dataset.AsLabels {
+	if lines[0] != "id,amount,job,Status" || len(lines) != 71 || out.Target != "Status" || out.As != dataset.Classification {
 		t.Fatalf("%d lines below %s, to predict %s as %s", len(lines)-1, lines[0], out.Target, out.As)
 	}
 	for _, line := range lines[1:] {
@@ -282,7 +282,7 @@ func TestPlainNormalizesNumbersAndMissingValues(t *testing.T) {
 		want += fmt.Sprintf("90071992547409931%02d,%d.5,1%d00,%d,1.3.2023,None,0%d\n", i, i, i%9+1, 20+i, i%2)
 	}
 	handed, want = handed+"1,-,?,about 5,NA,?,00\n", want+"1,,,,,,00\n"
-	table := hiddentest.HandOut{Offer: hiddentest.Offer{Target: "state", As: dataset.AsLabels}, CSV: []byte(handed)}
+	table := hiddentest.HandOut{Offer: hiddentest.Offer{Target: "state", As: dataset.Classification}, CSV: []byte(handed)}
 	if got, _, err := table.Plain(); err != nil || string(got) != want {
 		t.Errorf("%v\n%s", err, got)
 	}

@@ -33,7 +33,7 @@ type State struct {
 	Dropped []string  // the columns that --drop has kept from members
 	Agreed  []string  // identifies each file that the user has agreed to give to members; see Source.terms
 	Tests   []savedTest
-	Copies  []string // the code of each CopyQuestion that the user has agreed to
+	Copies  []string // the code of each ExportConfirmation that the user has agreed to
 
 	File, Sheet string   // where the table is that was last handed out
 	Columns     []string // the columns that members got of it; nil if a release before 0.8.0 saved the state
@@ -65,7 +65,7 @@ type savedTest struct {
 }
 
 // IsEmpty reports whether the node has never had a hidden test, given a training table to members, or agreed to a
-// CopyQuestion.
+// ExportConfirmation.
 func (s State) IsEmpty() bool {
 	return s.Tables == nil && s.Tests == nil && s.Copies == nil && !s.HandsOut
 }

@@ -45,14 +45,14 @@ func FetchOffer(ctx context.Context, m *machine.Machine, link identity.Link) (Of
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	card, err := api.NewClient(link.URL, "").On(m).Card(ctx)
-	if err != nil || !card.Predicts() {
+	if err != nil || !card.HasTarget() {
 		return Offer{}, err
 	}
 	return Offer{Target: card.Target, As: asOf(card.Number != nil)}, nil
 }
 
-// Take uses a team's join link to download the training table that one of its members offers with --hand-out.
-func Take(ctx context.Context, m *machine.Machine, link identity.Link) (*HandOut, error) {
+// FetchHandOut uses a team's join link to download the training table that one of its members offers with --hand-out.
+func FetchHandOut(ctx context.Context, m *machine.Machine, link identity.Link) (*HandOut, error) {
 	t, err := get(ctx, m, link, "")
 	if err == nil && len(t.CSV) == 0 {
 		return nil, errors.New("no member of that team is handing out a table now. Ask its owner to hand it out (--hand-out)")

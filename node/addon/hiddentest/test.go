@@ -31,7 +31,7 @@ type Test struct {
 	path     string
 	file     *textTable  // the raw rows; nil after Prepare
 	label    string      // name of the target column; if empty, it is guessed as "caucus evaluate" does
-	pictures []string    // a link to each row's image; nil for a table
+	images   []string    // a link to each row's image; nil for a table
 	ids      []uint64    // private ID of each row; --drop does not change it, so the test stays the same test
 	version  uint64      // hash of the test's rows and their labels
 	table    string      // digest of the table that is handed out with the test, or ""
@@ -74,10 +74,10 @@ func OpenTest(ctx context.Context, path string, own ml.Card, drop []string, offe
 	t = &Test{path: path}
 	t.setOffered(offered)
 	switch isFolder := images.IsFolder(path) && tablefile.Parts(path) == nil; {
-	case isFolder && !own.IsPictures():
+	case isFolder && !own.IsImageModel():
 		return nil, fmt.Errorf("%s is a folder, and this node predicts from a table. Use a file such as test.csv", path)
-	case own.IsPictures():
-		err = t.readPictures(ctx, path, isFolder)
+	case own.IsImageModel():
+		err = t.readImages(ctx, path, isFolder)
 	default:
 		err = t.readFile(own, drop, offered)
 	}
@@ -105,7 +105,7 @@ func (t *Test) readFile(own ml.Card, drop []string, offered *HandOut) error {
 	}
 	answer := ml.FindName(t.file.names, own.Target)
 	if answer < 0 {
-		answer = ml.LabelColumn(t.file.names)
+		answer = ml.GuessTargetColumn(t.file.names)
 	}
 	if answer < 0 {
 		return fmt.Errorf("%s lacks the target column %s. Use a file that has it, or hand out your table (--hand-out), which holds out a test set", t.path, own.Target)
@@ -142,11 +142,11 @@ func (t *Test) note() string { return strings.Join(t.warnings, "; ") }
 
 func (t *Test) warn(warning string) { t.warnings = append(t.warnings, warning) }
 
-func (t *Test) readPictures(ctx context.Context, path string, isFolder bool) (err error) {
+func (t *Test) readImages(ctx context.Context, path string, isFolder bool) (err error) {
 	var files []images.File
 	if isFolder {
 		files, t.Notes, err = images.Labelled(path, images.Test)
-	} else if files, err = images.Listed(path, "", nil); err == nil {
+	} else if files, err = images.ReadFileList(path, "", nil); err == nil {
 		err = images.CheckInside(path, files)
 		files, t.Notes = images.WithLabel(files)
 	}
@@ -158,7 +158,7 @@ func (t *Test) readPictures(ctx context.Context, path string, isFolder bool) (er
 	for _, file := range files {
 		link, _ := images.Cell(ctx, file.Path, true) // ignore the error: a row without a link is left out
 		t.file.add(file.Path, file.Label)
-		t.pictures = append(t.pictures, link)
+		t.images = append(t.images, link)
 	}
 	return err
 }
@@ -205,7 +205,7 @@ func (t *Test) setVersion() {
 // makeInputs reads the rows that have a label. It shuffles them, since many files are sorted by label.
 func (t *Test) makeInputs(own ml.Card) error {
 	total := len(t.file.rows)
-	if t.pictures == nil && total > 2*maxTested { // reading all would take much memory
+	if t.images == nil && total > 2*maxTested { // reading all would take much memory
 		indexes := rowmatch.Order(t.ids)[:2*maxTested]
 		t.file, t.ids = t.file.pick(indexes), table.Pick(t.ids, indexes)
 	}
@@ -213,7 +213,7 @@ func (t *Test) makeInputs(own ml.Card) error {
 	if t.table != "" { // students were trained on the handed-out table, whose cells are normalised
 		text = t.file.text(',')
 	}
-	file, err := input.OpenTest(own, api.TestTable{CSV: string(text), Label: t.label, Pictures: t.pictures})
+	file, err := input.OpenTest(own, api.TestTable{CSV: string(text), Label: t.label, Pictures: t.images})
 	if err != nil {
 		return err
 	}
@@ -249,11 +249,11 @@ func (t *Test) makeInputs(own ml.Card) error {
 
 // hashInputs returns a hash of each input. For images it also derives t.ids and t.cells from the embeddings.
 func (t *Test) hashInputs(values []ml.Row, answers []string) (keys []uint64) {
-	if t.pictures != nil {
+	if t.images != nil {
 		t.cells = &record{Names: t.file.names, Cells: make([][]uint32, 2)}
 	}
 	for i, value := range values {
-		if t.pictures == nil {
+		if t.images == nil {
 			keys = append(keys, rowmatch.PrintedHash(value))
 			continue
 		}

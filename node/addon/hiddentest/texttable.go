@@ -169,7 +169,7 @@ func (t *HandOut) Plain() (rows []byte, textColumns []int, err error) {
 		return t.CSV, nil, err
 	}
 	for j, form := range forms {
-		hasLabels := s.header[j] == t.Target && t.As == dataset.AsLabels
+		hasLabels := s.header[j] == t.Target && t.As == dataset.Classification
 		if hasLabels || form.Text || form.Date != "" {
 			textColumns = append(textColumns, j)
 		}

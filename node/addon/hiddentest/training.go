@@ -142,15 +142,15 @@ func hasColumns(names, wanted []string) bool {
 	return !slices.ContainsFunc(wanted, func(name string) bool { return !slices.Contains(names, name) })
 }
 
-// CopyQuestion returns what the user must confirm before a model leaves that is trained on some hidden rows of the named
+// ExportConfirmation returns what the user must confirm before a model leaves that is trained on some hidden rows of the named
 // node. The code stays the same until that node has a new test.
-func (s State) CopyQuestion(node string, rows int) *Question {
+func (s State) ExportConfirmation(node string, rows int) *ConfirmationError {
 	const text = "The model is trained on %s matching the hidden test of your node %s. A copy of it could reveal their labels."
 	var keys []uint64
 	for _, test := range s.Tests {
 		keys = append(keys, test.Key)
 	}
-	return &Question{
+	return &ConfirmationError{
 		Text:   fmt.Sprintf(text, ml.CountRows(rows), node),
 		Code:   digest(fmt.Append(nil, "copy", keys))[:6],
 		advice: "To keep that here, add --lend=false. ",

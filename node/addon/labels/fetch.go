@@ -16,7 +16,7 @@ import (
 
 // topicLabels transfers a member's labelled rows as a JSON list. A row that the caller already has is replaced by its hash.
 // Members with release 0.1.0 ask for the whole list.
-var topicLabels = cluster.Topic{Name: "labels", Question: cluster.One(api.SentNothing), Answer: sentRows}
+var topicLabels = cluster.Topic{Name: "labels", Request: cluster.SingleItem(api.SentNothing), Reply: sentRows}
 
 func sentRows(_ context.Context, body []byte) (string, int) {
 	var list []json.RawMessage
@@ -82,7 +82,7 @@ func (f rowCache) read(r io.Reader) (rows []Row, err error) {
 	return rows, err
 }
 
-// fetch downloads a member's labelled rows and passes them to Take.
+// fetch downloads a member's labelled rows and passes them to SetPeerRows.
 func (s *Store) fetch(ctx context.Context, c *cluster.Cluster, from *team.Member) error {
 	s.mu.Lock()
 	o := s.others[from.ID]
@@ -110,10 +110,10 @@ func (s *Store) fetch(ctx context.Context, c *cluster.Cluster, from *team.Member
 	}
 	kept := map[string]bool{}
 	for i, row := range rows {
-		kept[row.Key()], rows[i].Label = true, from.Answer(row.Label)
+		kept[row.Key()], rows[i].Label = true, from.ConvertTarget(row.Label)
 	}
 	maps.DeleteFunc(f, func(_ rowHash, row Row) bool { return !kept[row.Key()] }) // evict rows that the member has deleted
-	s.Take(from.ID, from.LabelsDigest, rows)
+	s.SetPeerRows(from.ID, from.LabelsDigest, rows)
 	return nil
 }
 

@@ -79,8 +79,8 @@ func Start(srv *server.Server, c Config) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.canAsk = func(rows []Row) bool { return canAsk(t.Now(), rows) }
-	if !c.Here && !c.KeepsTest && !t.Now().Self.IsPictures() {
+	s.canAsk = func(rows []Row) bool { return canAsk(t.CurrentView(), rows) }
+	if !c.Here && !c.KeepsTest && !t.CurrentView().Self.IsImageModel() {
 		s.announce = t.Cluster.SetLabelsDigest
 	}
 	s.changed = func() { t.Update(func(f *team.Facts) { f.Labelled++ }) }
@@ -95,13 +95,13 @@ func Start(srv *server.Server, c Config) (*Store, error) {
 	})
 	t.FetchMissing(10*time.Second,
 		func(m *team.Member) bool {
-			return m.SharesTask() && s.Hear(m.ID, m.Name, m.LabelsDigest) && !m.CardPending
+			return m.SharesTask() && s.RecordDigest(m.ID, m.Name, m.LabelsDigest) && !m.CardPending
 		},
 		func(ctx context.Context, m *team.Member) error { return s.fetch(ctx, t.Cluster, m) })
 	t.Watch(func(_ context.Context, v *team.View) {
 		s.Forget(func(id identity.ID) bool {
 			m := v.Member(id)
-			return !t.Cluster.Knows(id) || m != nil && m.OtherTask != ""
+			return !t.Cluster.IsKnownMember(id) || m != nil && m.OtherTask != ""
 		})
 	})
 	return s, nil
@@ -115,7 +115,7 @@ func (s *Store) Rows() []Row {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(s.shared), Row.isPicture)
+	return slices.DeleteFunc(slices.Clone(s.shared), Row.isImage)
 }
 
 // Errors of Add and Undo. The store is unchanged after either.
@@ -160,8 +160,8 @@ func (s *Store) replace(own []Packed) error {
 			return err
 		}
 	}
-	if slices.ContainsFunc(own, func(row Packed) bool { return row.isPicture }) {
-		if err := s.folder.ProtectPictures(); err != nil {
+	if slices.ContainsFunc(own, func(row Packed) bool { return row.isImage }) {
+		if err := s.folder.ProtectImages(); err != nil {
 			return err
 		}
 	}

@@ -93,10 +93,10 @@ func TestLabelsFromSelectsWhoseLabelsAreUsed(t *testing.T) {
 				rows []labels.Row
 			}{{"idofana", "ana", rows(0, 60)}, {"idofcy", "me", rows(60, 79)}} {
 				news := cluster.LabelsDigest{Rows: len(other.rows), Hash: 1}
-				if l.Hear(other.id, other.name, news) {
-					l.Take(other.id, news, other.rows)
+				if l.RecordDigest(other.id, other.name, news) {
+					l.SetPeerRows(other.id, news, other.rows)
 				}
-				if l.Hear(other.id, other.name, news) {
+				if l.RecordDigest(other.id, other.name, news) {
 					t.Error("it wants the same labels twice")
 				}
 			}
@@ -108,7 +108,7 @@ func TestLabelsFromSelectsWhoseLabelsAreUsed(t *testing.T) {
 		}
 		// Somebody else calls their node ana.
 		l, _ := open(t, root, c.from...)
-		if l.Hear("another", "ana", cluster.LabelsDigest{Rows: 19}) != (c.want.From == "me, members") {
+		if l.RecordDigest("another", "ana", cluster.LabelsDigest{Rows: 19}) != (c.want.From == "me, members") {
 			t.Errorf("%v: the wrong answer to another ana", c.from)
 		}
 	}
@@ -208,7 +208,7 @@ func TestUndoAfterRowsThatCouldNotBeWritten(t *testing.T) {
 func TestAMovedImageGetsItsNewLabel(t *testing.T) {
 	l, _ := open(t, t.TempDir())
 	for _, class := range []string{"cat", "dog"} {
-		image := map[string]ml.Value{ml.FirstEmbeddingColumn: ml.Number(0.5), ml.PictureColumn().Name: ml.Text("file:///" + class + "/1.png")}
+		image := map[string]ml.Value{ml.FirstEmbeddingColumn: ml.Number(0.5), ml.ImageColumn().Name: ml.Text("file:///" + class + "/1.png")}
 		if err := add(l, []labels.Row{{Features: image, Label: class}}); err != nil || l.Labels().Given["bo"] != 1 {
 			t.Errorf("%s: it has %v: %v", class, l.Labels().Given, err)
 		}
@@ -218,7 +218,7 @@ func TestAMovedImageGetsItsNewLabel(t *testing.T) {
 func TestStoredCopiesOfAnImageOutlastAnAddition(t *testing.T) {
 	root := t.TempDir()
 	_, folder := open(t, root)
-	line := `{"features":{"` + ml.FirstEmbeddingColumn + `":0.5,"` + ml.PictureColumn().Name + `":"file:///PATH"},"label":"cat"}` + "\n"
+	line := `{"features":{"` + ml.FirstEmbeddingColumn + `":0.5,"` + ml.ImageColumn().Name + `":"file:///PATH"},"label":"cat"}` + "\n"
 	if err := folder.Write("labels.jsonl", []byte(line+strings.Replace(line, "PATH", "copy", 1))); err != nil {
 		t.Fatal(err)
 	}

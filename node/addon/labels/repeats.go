@@ -17,7 +17,7 @@ const minRepeats = 10
 // countRepeats returns how many of rows would be added beside a stored row with the same values in the columns of card. It
 // returns 0 if chance explains that, as it does when the stored rows often equal each other.
 func (s *Store) countRepeats(rows []Packed, card ml.Card) (repeats int) {
-	if card.IsPictures() || len(card.Columns) == 0 || len(rows) < minRepeats {
+	if card.IsImageModel() || len(card.Columns) == 0 || len(rows) < minRepeats {
 		return 0
 	}
 	s.mu.Lock()

@@ -54,8 +54,8 @@ func (s routes) labelsNow() api.Labels {
 
 // whatLeaves tells the user which parts of labelled rows other members get.
 func (s routes) whatLeaves() string {
-	schema := s.Team.Now().Schema
-	if schema.IsPictures() {
+	schema := s.Team.CurrentView().Schema
+	if schema.IsImageModel() {
 		return "These images are sent to members, to score their models. Notebooks and apps get the pixels, even if they join later."
 	}
 	text := "Members can read these rows."
@@ -97,7 +97,7 @@ func (s routes) addLabels(c *gin.Context) (any, error) {
 	if err := cmp.Or(server.DecodeJSON(c, &given), s.checkHere(c, false)); err != nil {
 		return nil, err
 	}
-	v := s.Team.Now()
+	v := s.Team.CurrentView()
 	var rows []Packed
 	for i, l := range given {
 		row := Row{Label: v.Self.Label(l.Label)}
@@ -117,7 +117,7 @@ func (s routes) addLabels(c *gin.Context) (any, error) {
 			if err != nil {
 				return nil, err
 			}
-			row.Features = one.Known(0)
+			row.Features = one.ValuesByName(0)
 		}
 		rows = append(rows, row.Pack())
 	}
@@ -133,7 +133,7 @@ func (s routes) addLabelTable(c *gin.Context) (any, error) {
 	if err := s.checkHere(c, t.Here); err != nil {
 		return nil, err
 	}
-	v, noRoom := s.Team.Now(), samplePictures(t.Pictures)
+	v, noRoom := s.Team.CurrentView(), sampleImages(t.Pictures)
 	table, err := input.OpenTest(v.Schema.Card.Card, t)
 	if err != nil {
 		return nil, err
@@ -145,7 +145,7 @@ func (s routes) addLabelTable(c *gin.Context) (any, error) {
 		}
 		for i, right := range part.Truth {
 			if right != "" {
-				rows = append(rows, Row{Features: part.Known(i), Label: right}.Pack())
+				rows = append(rows, Row{Features: part.ValuesByName(i), Label: right}.Pack())
 			}
 		}
 	}
@@ -172,7 +172,7 @@ func (s routes) saveLabels(known []string, rows []Packed, skipped int) (any, err
 		return nil, fmt.Errorf("no model has the class %.40q, only %s. In a file, check which column is the target (--label COLUMN)",
 			unknown, phrase.Names(known))
 	}
-	repeats := s.store.countRepeats(kept, s.Team.Now().Schema.Card.Card)
+	repeats := s.store.countRepeats(kept, s.Team.CurrentView().Schema.Card.Card)
 	noRoom, err := s.store.Add(kept)
 	if err != nil {
 		return nil, api.NewProblem(http.StatusInsufficientStorage, err.Error(), advice.In(err)...)
@@ -194,20 +194,20 @@ func (s routes) saveLabels(known []string, rows []Packed, skipped int) (any, err
 	return reply, nil
 }
 
-// maxPictures limits the images of one table. Each takes 20 KB as a labelled row.
-const maxPictures = 3000
+// maxImages limits the images of one table. Each takes 20 KB as a labelled row.
+const maxImages = 3000
 
-// samplePictures keeps maxPictures cells of a column of images, chosen by hash. It sets the other cells to "", and returns
+// sampleImages keeps maxImages cells of a column of images, chosen by hash. It sets the other cells to "", and returns
 // how many those are.
-func samplePictures(cells []string) (emptied int) {
-	if len(cells) <= maxPictures {
+func sampleImages(cells []string) (emptied int) {
+	if len(cells) <= maxImages {
 		return 0
 	}
 	hashes := make([]uint32, len(cells))
 	for i, cell := range cells {
 		hashes[i] = crc32.ChecksumIEEE([]byte(cell))
 	}
-	last := slices.Sorted(slices.Values(hashes))[maxPictures-1]
+	last := slices.Sorted(slices.Values(hashes))[maxImages-1]
 	for i, hash := range hashes {
 		if hash > last {
 			cells[i] = ""

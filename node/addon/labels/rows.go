@@ -34,7 +34,7 @@ const (
 // Key identifies a row by its features. These include apartColumn, which separates rows that became equal through --drop.
 func (r Row) Key() string { return rowmatch.FeatureKey(r.known()) }
 
-func (r Row) isPicture() bool { return !r.Features[ml.FirstEmbeddingColumn].IsUnknown() }
+func (r Row) isImage() bool { return !r.Features[ml.FirstEmbeddingColumn].IsUnknown() }
 
 // A Packed is a Row with its features encoded as JSON, to save memory: the 220 numbers of an image take six times as much in
 // a map. A node holds its rows in this form, and unpacks only the sample that it uses.
@@ -45,16 +45,16 @@ type Packed struct {
 	content   string // what makes two rows the same one: key, or for an image a hash of it without the file's path
 	originals string // Row.Originals as JSON, or ""
 	apart     string // id that distinguishes rows with equal features (see apartColumn), or ""
-	isPicture bool
+	isImage   bool
 	scope     scope
 }
 
 func (r Row) Pack() Packed {
-	p := Packed{Label: r.Label, key: r.Key(), apart: r.Features[apartColumn].String(), isPicture: r.isPicture()}
+	p := Packed{Label: r.Label, key: r.Key(), apart: r.Features[apartColumn].String(), isImage: r.isImage()}
 	p.scope = r.scope
-	if p.content = p.key; p.isPicture {
+	if p.content = p.key; p.isImage {
 		embedding := r.known()
-		delete(embedding, ml.PictureColumn().Name)
+		delete(embedding, ml.ImageColumn().Name)
 		p.content = fmt.Sprintf("%x", sha256.Sum256([]byte(rowmatch.FeatureKey(embedding))))
 	}
 	if originals := r.Originals(); originals != nil {

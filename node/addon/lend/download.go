@@ -95,7 +95,7 @@ var errUnusable = errors.New("the lent model cannot be used")
 // time.
 func (c *Store) fetchParts(m *manifest, askModel, askVotes source) (err error) {
 	old, modelDownload := c.state(m.owner)
-	p := &Parcel{manifest: m}
+	p := &SignedModel{manifest: m}
 	if old.model != nil {
 		p.file = old.model.File
 	}
@@ -146,7 +146,7 @@ func (c *Store) FetchUnsigned(m *team.Member, ask source) (err error) {
 	if len(fetched.File) <= lent.MaxSize && sha256.Sum256(fetched.File) != d.sum {
 		return errors.New("the lent model is damaged")
 	}
-	if old != nil && bytes.Equal(old.File, fetched.File) && ml.Fits(old.Model, fetched.Card) { // same model; only the card changed
+	if old != nil && bytes.Equal(old.File, fetched.File) && ml.MatchesCard(old.Model, fetched.Card) { // same model; only the card changed
 		fetched.Model, d.refused = old.Model, nil
 		return c.setUnsigned(fetched, l.newest != nil)
 	}

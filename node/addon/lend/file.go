@@ -50,7 +50,7 @@ func WriteFile(key *identity.Key, name string, card team.Card, model []byte, vot
 }
 
 // ReadFile verifies and loads a file that WriteFile made. The file is treated as untrusted input.
-func ReadFile(packed []byte) (*Parcel, error) {
+func ReadFile(packed []byte) (*SignedModel, error) {
 	var text []byte
 	z, err := gzip.NewReader(bytes.NewReader(packed))
 	if err == nil {
@@ -64,7 +64,7 @@ func ReadFile(packed []byte) (*Parcel, error) {
 	if err != nil {
 		return nil, errors.New("the file is damaged or truncated. Ask for it again")
 	}
-	p := &Parcel{file: f.Model, votes: f.Votes}
+	p := &SignedModel{file: f.Model, votes: f.Votes}
 	if p.manifest, err = parseManifest(f.Manifest); err == nil {
 		err = p.load(nil)
 	}
@@ -80,15 +80,15 @@ func ReadFile(packed []byte) (*Parcel, error) {
 
 // Unsigned makes a parcel of a model that came without a manifest, for example in a pack. The model has no known owner, so
 // the owner's id is derived from name and file.
-func Unsigned(name string, saved time.Time, card team.Card, file []byte, model ml.Model) *Parcel {
+func Unsigned(name string, saved time.Time, card team.Card, file []byte, model ml.Model) *SignedModel {
 	seed := sha256.Sum256(append(sumOf(file), name...))
 	card.Lends, card.Credit, card.Kind = true, nil, reach.Printable(card.Kind, 64)
 	m := &manifest{Name: reach.Printable(name, 64), Time: saved, Card: card, owner: identity.KeyFromSeed(seed[:]).ID()}
-	return &Parcel{manifest: m, file: file, model: model, unpacked: lent.UnpackedSize(file, maxMailed)}
+	return &SignedModel{manifest: m, file: file, model: model, unpacked: lent.UnpackedSize(file, maxMailed)}
 }
 
 // Trained makes a parcel of a model file that "caucus train" saved.
-func Trained(name string, saved time.Time, file []byte, model *train.Model) (*Parcel, error) {
+func Trained(name string, saved time.Time, file []byte, model *train.Model) (*SignedModel, error) {
 	card := team.Card{Card: model.Card().Redacted(0), Format: team.CardFormat}
 	// Make up a table digest that matches no member's, so that validation tests this model on this node's rows. The test is
 	// fair even if the model was trained on some of them: it has fingerprints of its training rows, and flags those.
@@ -100,8 +100,8 @@ func Trained(name string, saved time.Time, file []byte, model *train.Model) (*Pa
 // settings holds both the old and the new files.
 const maxMailed = 8 * lent.MaxSize
 
-// CheckRoom returns an error if the exported model files (--with) are too many or too large for one node.
-func CheckRoom(mailed []*Parcel) error {
+// CheckMailedLimits returns an error if the exported model files (--with) are too many or too large for one node.
+func CheckMailedLimits(mailed []*SignedModel) error {
 	var total int64
 	for _, p := range mailed {
 		total += max(p.unpacked, int64(len(p.file))) + int64(len(p.votes))
@@ -116,10 +116,10 @@ func CheckRoom(mailed []*Parcel) error {
 }
 
 // Owner returns the id of the node that has signed the parcel.
-func (p *Parcel) Owner() identity.ID { return p.owner }
+func (p *SignedModel) Owner() identity.ID { return p.owner }
 
 // Model returns the model or the answers in the parcel.
-func (p *Parcel) Model() ml.Model { return p.model }
+func (p *SignedModel) Model() ml.Model { return p.model }
 
 // SealedBytes returns the size of the parcel's encrypted out-of-fold predictions.
-func (p *Parcel) SealedBytes() int { return len(p.votes) }
+func (p *SignedModel) SealedBytes() int { return len(p.votes) }

@@ -44,7 +44,7 @@ func mailed(t testing.TB) (parts fileParts) {
 	return parts
 }
 
-func (p fileParts) read() (*lend.Parcel, error) {
+func (p fileParts) read() (*lend.SignedModel, error) {
 	var file bytes.Buffer
 	z := gzip.NewWriter(&file)
 	if err := errors.Join(json.NewEncoder(z).Encode(p), z.Close()); err != nil {
@@ -89,7 +89,7 @@ func FuzzManifest(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text []byte) {
 		parts := good
 		parts.Manifest = key.Sign(text)
-		if p, err := parts.read(); err == nil && !ml.Fits(p.Model(), p.Card.Card) {
+		if p, err := parts.read(); err == nil && !ml.MatchesCard(p.Model(), p.Card.Card) {
 			t.Error("the model does not fit its card")
 		}
 	})
@@ -112,7 +112,7 @@ func TestExportsOfFormat7StillPredict(t *testing.T) {
 		}
 		models := []ml.Model{p.Model()}
 		if answers, ok := p.Model().(team.LentPredictions); ok {
-			models = append(models, answers.ByNearestGroup(p.Card.Groups))
+			models = append(models, answers.ByNearestCentroid(p.Card.Groups))
 		}
 		for _, m := range models {
 			got, err := m.Predict(t.Context(), rows)
@@ -141,11 +141,11 @@ func TestExportsShareATotalSizeLimit(t *testing.T) {
 	z.Write(make([]byte, 8<<20))
 	z.Close()
 	for _, file := range [][]byte{make([]byte, 8<<20), compressed.Bytes()} {
-		large := []*lend.Parcel{lend.Unsigned("bo", time.Time{}, team.Card{}, file, nil)}
-		if err := lend.CheckRoom(slices.Repeat(large, 32)); err != nil {
+		large := []*lend.SignedModel{lend.Unsigned("bo", time.Time{}, team.Card{}, file, nil)}
+		if err := lend.CheckMailedLimits(slices.Repeat(large, 32)); err != nil {
 			t.Error(err)
 		}
-		if err := lend.CheckRoom(slices.Repeat(large, 33)); err == nil || !strings.Contains(err.Error(), "256 MB") {
+		if err := lend.CheckMailedLimits(slices.Repeat(large, 33)); err == nil || !strings.Contains(err.Error(), "256 MB") {
 			t.Errorf("got %v, want a refusal", err)
 		}
 	}

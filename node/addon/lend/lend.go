@@ -1,5 +1,5 @@
 // Package lend lets a member vote on other machines while it is offline. A copy of its model, or of its answers to some rows,
-// travels by itself as a [Parcel]:
+// travels by itself as a [SignedModel]:
 //
 //	manifest  the owner's card and the hashes of the other two parts, signed by the owner   manifest.go
 //	model     a model file, or lent predictions                                             model.go, package lentpredictions
@@ -42,7 +42,7 @@ type Config struct {
 	File    []byte                            // this node's model file or answers; nil if it lends nothing
 	MaySend func(cancel <-chan struct{}) bool // must approve each transfer of File, and may block
 	HeldOut *heldout.Votes                    // this node's table and out-of-fold predictions; may be nil
-	Mailed  []*Parcel                         // the copies loaded from the files given with --with
+	Mailed  []*SignedModel                    // the copies loaded from the files given with --with
 	Policy  Policy                            // which copies of teammates may be passed on
 }
 
@@ -115,9 +115,9 @@ func (e *exchange) show() {
 // isLent reports whether this node may keep a copy of the given edition. It may not if the owner is no longer a member, or
 // has since sent a card that says that it lends nothing.
 func (e *exchange) isLent(owner identity.ID, edition team.Edition) bool {
-	card, m := e.team.CardOf(owner), e.team.Now().Member(owner)
+	card, m := e.team.CardOf(owner), e.team.CurrentView().Member(owner)
 	switch {
-	case !e.team.Cluster.Knows(owner):
+	case !e.team.Cluster.IsKnownMember(owner):
 		return false
 	case card == nil || card.IsLender():
 		return true

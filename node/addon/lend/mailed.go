@@ -32,7 +32,7 @@ func newMailedModel(owner identity.ID, c *team.LentModel) mailedModel {
 // except that a file never replaces the lent copy of an owner who is online. The notes warn the user about each file that
 // never votes, or that is counted as another member although it may come from a different person.
 func (e *exchange) addMailed(copies map[identity.ID]*team.LentModel) (notes []string) {
-	v, loans := e.team.Now(), e.store.snapshot()
+	v, loans := e.team.CurrentView(), e.store.snapshot()
 	for _, mailed := range e.mailed {
 		owner, note := mailed.ownerAmong(e.possibleOwners(copies))
 		old, m := copies[owner], v.Member(owner)
@@ -79,14 +79,14 @@ type namedCard struct {
 
 // possibleOwners returns this node, its teammates and the owners of the copies, as far as their cards are known.
 func (e *exchange) possibleOwners(copies map[identity.ID]*team.LentModel) map[identity.ID]namedCard {
-	v, all := e.team.Now(), map[identity.ID]namedCard{}
+	v, all := e.team.CurrentView(), map[identity.ID]namedCard{}
 	for id, c := range copies {
 		if c.Profile != nil {
 			all[id] = namedCard{c.Name, &c.Profile.Card}
 		}
 	}
 	for _, m := range slices.Concat(v.Members[1:], v.Away) {
-		if card := e.team.CardOf(m.ID); card != nil && e.team.Cluster.Knows(m.ID) {
+		if card := e.team.CardOf(m.ID); card != nil && e.team.Cluster.IsKnownMember(m.ID) {
 			all[m.ID] = namedCard{cmp.Or(e.team.Cluster.Name(m.ID), m.Name), card}
 		}
 	}

@@ -94,9 +94,9 @@ func (m *manifest) hasPartsOf(other *manifest) bool {
 	return other != nil && bytes.Equal(m.ModelSum, other.ModelSum) && bytes.Equal(m.VotesSum, other.VotesSum)
 }
 
-// A Parcel is a complete copy: the signed manifest, and the model and out-of-fold predictions that it names. Any node can
+// A SignedModel is a complete copy: the signed manifest, and the model and out-of-fold predictions that it names. Any node can
 // verify a parcel and pass it on, without asking the owner.
-type Parcel struct {
+type SignedModel struct {
 	*manifest
 	file  []byte   // the model file, or the answers
 	votes []byte   // see heldout.Votes.Seal
@@ -107,14 +107,14 @@ type Parcel struct {
 
 // load checks the parts against the manifest's hashes, and sets p.model. old is the owner's previous copy, or nil. If old has
 // the same file, its loaded model is reused.
-func (p *Parcel) load(old *team.LentModel) (err error) {
+func (p *SignedModel) load(old *team.LentModel) (err error) {
 	if !bytes.Equal(sumOf(p.file), p.ModelSum) || !bytes.Equal(sumOf(p.votes), p.VotesSum) || len(p.votes) > maxVotes {
 		return errors.New("it was changed after its owner signed it")
 	}
 	if p.Card.Lends == lentpredictions.Is(p.file) || p.Card.LentAnswers != lentpredictions.Count(p.file) {
 		return errors.New("its content does not match its model card")
 	}
-	if old != nil && bytes.Equal(old.File, p.file) && ml.Fits(old.Model, p.Card.Card) {
+	if old != nil && bytes.Equal(old.File, p.file) && ml.MatchesCard(old.Model, p.Card.Card) {
 		p.model = old.Model
 		return nil
 	}
@@ -129,7 +129,7 @@ func (p *Parcel) load(old *team.LentModel) (err error) {
 
 // asLentModel converts a loaded parcel to a team.LentModel. own, which may be nil, decrypts the out-of-fold predictions with this
 // node's table.
-func (p *Parcel) asLentModel(own *heldout.Votes) *team.LentModel {
+func (p *SignedModel) asLentModel(own *heldout.Votes) *team.LentModel {
 	version := uint32(p.Card.Edition.Run) + uint32(p.Card.Edition.Change)
 	return &team.LentModel{
 		Name: p.Name, Version: version, Time: p.Time, File: p.file, Model: p.model,

@@ -18,7 +18,7 @@ import (
 // topicOffers carries a node's list of offers: one for its own manifest, and one for each offline owner whose copy it has. A
 // node sends the list to every member whenever it changes. The member then fetches the manifests that are newer than those it
 // has. In a team where nobody lends, nothing is sent.
-var topicOffers = cluster.Topic{Name: "copy-offers", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentNothing)}
+var topicOffers = cluster.Topic{Name: "copy-offers", Request: cluster.SingleItem(api.SentNothing), Reply: cluster.SingleItem(api.SentNothing)}
 
 // signedSince is the first card format (Card.Format) whose nodes sign copies and pass them on.
 const signedSince = 7
@@ -65,7 +65,7 @@ func (e *exchange) isOutdated(o offer) bool {
 }
 
 func (e *exchange) isOnline(id identity.ID) bool {
-	m := e.team.Now().Member(id)
+	m := e.team.CurrentView().Member(id)
 	return m != nil && m.Online
 }
 
@@ -202,7 +202,7 @@ func (e *exchange) lacks(o offer) bool {
 // missing until its copy has been downloaded, or for good if the copy cannot be passed on.
 func (e *exchange) introduceOwners() {
 	loans := e.store.snapshot()
-	for _, m := range e.team.Now().Members[1:] {
+	for _, m := range e.team.CurrentView().Members[1:] {
 		for _, o := range e.heardFrom(m.ID) {
 			if m.Online && o.Owner != m.ID && !o.Withdrawal && loans[o.Owner].newest == nil {
 				e.team.Cluster.Introduce(o.Owner, o.Name, o.Team)

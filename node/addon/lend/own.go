@@ -24,7 +24,7 @@ type lender struct {
 	run  int64 // 0 if the node has never lent anything
 
 	mu     sync.Mutex
-	parcel *Parcel
+	parcel *SignedModel
 	left   cluster.TeamTag // the team that this node is leaving
 }
 
@@ -47,7 +47,7 @@ func newLender(t *team.Team, c Config) *lender {
 
 // current returns this node's parcel, and signs it anew if the card or the team's token has changed. It returns nil if the
 // node has never lent anything.
-func (l *lender) current() *Parcel {
+func (l *lender) current() *SignedModel {
 	if l.run == 0 {
 		return nil
 	}
@@ -61,7 +61,7 @@ func (l *lender) current() *Parcel {
 	if old != nil && old.edition() == card.Edition {
 		return old
 	}
-	p := &Parcel{}
+	p := &SignedModel{}
 	m := manifest{Name: l.team.Folder.Name(), Team: tag, Card: team.Card{Edition: card.Edition}, Left: tag == l.left}
 	switch {
 	case l.File == nil || m.Left:

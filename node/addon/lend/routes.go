@@ -41,7 +41,7 @@ func (e *exchange) takeBack(ctx context.Context) (note string) {
 	e.own.leave()
 	e.settle(ctx)
 	isOnline := func(m *team.Member) bool { return m.Online }
-	if len(e.team.Cluster.Away()) == 0 || slices.ContainsFunc(e.team.Now().Members[1:], isOnline) {
+	if len(e.team.Cluster.Away()) == 0 || slices.ContainsFunc(e.team.CurrentView().Members[1:], isOnline) {
 		return ""
 	}
 	return "no teammate was online. If they have your lent model, it keeps voting there. Ask one of them to run: caucus remove " +
@@ -61,8 +61,8 @@ func (e *exchange) awaitMembers(ctx context.Context) {
 func (e *exchange) settle(ctx context.Context) (l api.Lending) {
 	ctx, cancel := context.WithTimeout(ctx, settleTimeout)
 	defer cancel()
-	v := e.team.Now()
-	l.Holders, l.Fitting = []string{}, v.Self.IsFitting()
+	v := e.team.CurrentView()
+	l.Holders, l.Fitting = []string{}, v.Self.IsCrossValidating()
 	var mu sync.Mutex
 	var asking sync.WaitGroup
 	for _, m := range v.Members[1:] {
@@ -86,7 +86,7 @@ func (e *exchange) settle(ctx context.Context) (l api.Lending) {
 
 func (e *exchange) settleWith(ctx context.Context, id identity.ID) (hasCopy, isSettled bool) {
 	for pause := 20 * time.Millisecond; ; pause = min(2*pause, time.Second) {
-		m := e.team.Now().Member(id)
+		m := e.team.CurrentView().Member(id)
 		if m == nil || !m.CardPending && !takesOffers(m) {
 			return false, true
 		}

@@ -41,7 +41,7 @@ type borrowed struct {
 type loan struct {
 	newest *manifest       // the newest manifest seen from the owner; older ones are refused
 	model  *team.LentModel // the copy that votes; it lags behind newest while new parts are being downloaded
-	parcel *Parcel         // the same copy in signed form, to pass on; nil if its owner has a release before 0.7.0
+	parcel *SignedModel    // the same copy in signed form, to pass on; nil if its owner has a release before 0.7.0
 }
 
 // isComplete reports whether this node has all that the newest manifest describes.
@@ -108,7 +108,7 @@ func (c *Store) loadModel(id identity.ID, text []byte) error {
 		}
 		return err
 	}
-	p := &Parcel{file: saved.File, votes: saved.Votes}
+	p := &SignedModel{file: saved.File, votes: saved.Votes}
 	if p.manifest, err = parseManifest(saved.Manifest); err != nil {
 		return err
 	}
@@ -184,8 +184,8 @@ func (c *Store) apply(m *manifest) {
 	l := c.loans[m.owner]
 	l.newest = m
 	switch old := l.parcel; {
-	case old != nil && m.hasPartsOf(old.manifest) && ml.Fits(old.model, m.Card.Card):
-		l.parcel = &Parcel{manifest: m, file: old.file, votes: old.votes, model: old.model}
+	case old != nil && m.hasPartsOf(old.manifest) && ml.MatchesCard(old.model, m.Card.Card):
+		l.parcel = &SignedModel{manifest: m, file: old.file, votes: old.votes, model: old.model}
 		l.model = l.parcel.asLentModel(c.table)
 	case m.isWithdrawal(), old != nil && m.Card.MembersOnly && !old.Card.MembersOnly:
 		l.model, l.parcel = nil, nil
@@ -195,7 +195,7 @@ func (c *Store) apply(m *manifest) {
 }
 
 // setParcel stores a loaded parcel, unless a newer manifest or a withdrawal arrived during its download.
-func (c *Store) setParcel(p *Parcel) {
+func (c *Store) setParcel(p *SignedModel) {
 	copied := p.asLentModel(c.table)
 	text, _ := json.Marshal(borrowed{p.owner, p.Card.Card, *copied, p.signed, p.votes}) // cannot fail: the card came as JSON
 	c.mu.Lock()

@@ -17,7 +17,7 @@ import (
 
 // The topics that transfer a copy. A request on topicManifest is the owner's id. The other three use the protocol of Send.
 var (
-	topicManifest = cluster.Topic{Name: "copy-manifest", Question: cluster.One(api.SentNothing), Answer: cluster.One(api.SentCards)}
+	topicManifest = cluster.Topic{Name: "copy-manifest", Request: cluster.SingleItem(api.SentNothing), Reply: cluster.SingleItem(api.SentCards)}
 	topicCopy     = downloadTopic("copy", api.SentCopies) // the member's own model; all releases since 0.2.0 know it
 	topicPassedOn = downloadTopic("copy-passed-on", api.SentPassedOn)
 	topicVotes    = downloadTopic("copy-votes", api.SentSealed)
@@ -30,20 +30,20 @@ func downloadTopic(name, content string) cluster.Topic {
 		}
 		return content, 1
 	}
-	return cluster.Topic{Name: name, Question: cluster.One(api.SentNothing), Answer: count}
+	return cluster.Topic{Name: name, Request: cluster.SingleItem(api.SentNothing), Reply: count}
 }
 
 var errNotHere = errors.New("this node has no such lent model")
 
 // find returns a parcel or withdrawal that this node may send, and for whose manifest matches is true. It searches the
-// borrowed copies, then this node's own. If there is none, it returns an empty Parcel.
-func (e *exchange) find(matches func(*manifest) bool) Parcel {
+// borrowed copies, then this node's own. If there is none, it returns an empty SignedModel.
+func (e *exchange) find(matches func(*manifest) bool) SignedModel {
 	for _, l := range e.store.snapshot() {
 		if !e.mayPassOn(l) || !matches(l.newest) {
 			continue
 		}
 		if l.parcel == nil {
-			return Parcel{manifest: l.newest}
+			return SignedModel{manifest: l.newest}
 		}
 		return *l.parcel
 	}
@@ -52,7 +52,7 @@ func (e *exchange) find(matches func(*manifest) bool) Parcel {
 			return *own
 		}
 	}
-	return Parcel{manifest: &manifest{}}
+	return SignedModel{manifest: &manifest{}}
 }
 
 func (e *exchange) serveParts() {

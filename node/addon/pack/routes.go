@@ -24,7 +24,7 @@ type Policy interface {
 // Start serves /pack, which bundles the members' shared models into one file.
 func Start(s *server.Server, own Own, policy Policy) {
 	get := func(*gin.Context) (any, error) {
-		packed, err := Write(s.Team.Now(), own, policy)
+		packed, err := Write(s.Team.CurrentView(), own, policy)
 		if err != nil {
 			return nil, api.NewProblem(http.StatusConflict, err.Error())
 		}

@@ -98,7 +98,7 @@ func Write(v *team.View, own Own, policy Policy) (*api.Pack, error) {
 		return nil, fmt.Errorf("there is no model to pack. %s", strings.Join(out.Missing, ". "))
 	}
 	out.OmittedWeight = omittedWeight(v, ids)
-	if v.Schema.IsPictures() {
+	if v.Schema.IsImageModel() {
 		minVersion = 5
 	}
 	f := file{Format: format, Version: minVersion, Learned: v.Learned, Columns: v.Schema.Columns, LeftOut: v.Schema.LeftOut}
@@ -231,8 +231,8 @@ func lentModelOf(v *team.View, m *team.Member, own Own, policy Policy) (*team.Le
 	switch {
 	case m.OtherTask != "":
 		return nil, errors.New(m.OtherTask)
-	case !v.IsFixed() && (m.Doubt.Swapped || m.Doubt.OtherCodes):
-		return nil, errors.New("it " + m.Doubt.Text)
+	case !v.IsFixed() && (m.Mismatch.Swapped || m.Mismatch.OtherCodes):
+		return nil, errors.New("it " + m.Mismatch.Text)
 	case m != v.Self && m.Profile != nil && m.MembersOnly:
 		return nil, errors.New("it is for members only, and anyone can query a pack")
 	case m.Lent.IsPredictions() || m == v.Self && m.LentAnswers > 0:

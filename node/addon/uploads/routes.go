@@ -58,7 +58,7 @@ func (s routes) previewFile(c *gin.Context) (any, error) {
 	names := csv.NewReader(strings.NewReader(c.Query("drop")))
 	names.LazyQuotes = true
 	o.Drop, _ = names.Read() // ignore io.EOF: drop is optional
-	for _, m := range s.Team.Now().Members[1:] {
+	for _, m := range s.Team.CurrentView().Members[1:] {
 		if m.Profile != nil && m.Target != "" {
 			o.TeamLabels = append(o.TeamLabels, m.Target)
 		}
@@ -70,7 +70,7 @@ func (s routes) previewFile(c *gin.Context) (any, error) {
 // columns.
 func (s *Store) WithBody(srv *server.Server, c *gin.Context, use func(path string, card api.Card) error) error {
 	server.ClearReplyTimeout(c)
-	card := api.Card{Card: srv.Team.Now().Schema.Card.Card}
+	card := api.Card{Card: srv.Team.CurrentView().Schema.Card.Card}
 	err := s.withTemp(c.Param("name"), c.Request, func(path string) error { return use(path, card) })
 	if _, hasStatus := errors.AsType[*api.Problem](err); err == nil || hasStatus {
 		return err

@@ -255,7 +255,7 @@ func install(whole, path string) error {
 	if err := state.Rename(whole, path); err != nil {
 		return state.CannotWrite(path, err)
 	}
-	if listed, _ := images.Listed(path, "", nil); images.CheckInside(path, listed) != nil { // ignore the error: most tables list no images
+	if listed, _ := images.ReadFileList(path, "", nil); images.CheckInside(path, listed) != nil { // ignore the error: most tables list no images
 		return errors.Join(fmt.Errorf("%s names images that were not uploaded. Upload the folder that contains them", filepath.Base(whole)), os.Remove(path))
 	}
 	return nil

@@ -98,7 +98,7 @@ func Read(file []byte, card ml.Card) (m ml.Model, err error) {
 	default:
 		m, err = onnx.Load(file, onnx.Options{FeatureNames: ml.Names(card.Columns), LabelNames: card.Labels})
 	}
-	if err == nil && !ml.Fits(m, card) {
+	if err == nil && !ml.MatchesCard(m, card) {
 		err = errors.New("its features or classes do not match its model card")
 	}
 	return m, err

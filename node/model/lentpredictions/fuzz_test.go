@@ -23,7 +23,7 @@ func FuzzAnswers(f *testing.F) {
 	if err != nil {
 		f.Fatal(err)
 	}
-	means := centroids.Of(iris, centroids.MinRows, model.Card())
+	means := centroids.FromDataset(iris, centroids.MinRows, model.Card())
 	asked := input.Rows{Names: input.NamesOf(iris.Columns), Values: []ml.Row{iris.Row(0), iris.Row(60), iris.Row(120)}}
 	cards := map[bool]ml.Card{false: model.Card(), true: {Columns: iris.Columns, Number: &ml.NumberCard{Max: 10}}}
 	for _, isRegression := range []bool{false, true} {
@@ -31,7 +31,7 @@ func FuzzAnswers(f *testing.F) {
 		if err := w.Add(f.Context(), asked); err != nil {
 			f.Fatal(err)
 		}
-		w.AddMeans(f.Context(), means)
+		w.AddCentroids(f.Context(), means)
 		file, _ := w.File()
 		m, err := lentpredictions.Read(file, cards[isRegression])
 		if err != nil || vote(f, m, asked) != len(asked.Values) {
@@ -45,7 +45,7 @@ func FuzzAnswers(f *testing.F) {
 			return
 		}
 		vote(t, m, asked)
-		if nearest := m.ByNearestGroup(means); nearest != nil {
+		if nearest := m.ByNearestCentroid(means); nearest != nil {
 			vote(t, nearest, asked)
 		}
 	})

@@ -10,7 +10,7 @@
 //	1 per column of the card: 1 if the column is part of the key, else 0
 //	one record per group on the owner's card, with key 0: the model's answer for the group's mean (see centroids.go)
 //	records for the rows, sorted by key:
-//	  8 bytes   key: the start of SHA-256(salt, rowmatch.QuestionHash), or of the row's id (see by_id.go)
+//	  8 bytes   key: the start of SHA-256(salt, rowmatch.InputHash), or of the row's id (see by_id.go)
 //	  2 bytes   index of the label; 65535 if the model abstains
 //	  a float32 probability for each label (all 0 if the model has none) or, in regression, one float64
 package lentpredictions
@@ -58,7 +58,7 @@ func headerSize(card ml.Card) int { return columnsAt + len(card.Columns) }
 
 // MaxRows returns how many answers of a model with this card fit into a file, rounded down to a hundred.
 func MaxRows(card ml.Card) int {
-	return ((MaxSize-headerSize(card))/recordSize(card) - centroids.MaxGroups) / 100 * 100
+	return ((MaxSize-headerSize(card))/recordSize(card) - centroids.MaxClusters) / 100 * 100
 }
 
 func keyOf(salt, row hash) []byte {
@@ -126,7 +126,7 @@ func (m *Model) find(index int, row ml.Row) []byte {
 }
 
 func (m *Model) findByCells(row ml.Row) []byte {
-	return m.findHash(rowmatch.QuestionHash(row, m.card.Columns, m.keyed))
+	return m.findHash(rowmatch.InputHash(row, m.card.Columns, m.keyed))
 }
 
 func (m *Model) findHash(row hash) []byte {

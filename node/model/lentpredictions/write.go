@@ -33,9 +33,9 @@ type Writer struct {
 // Check returns an error if a model with this card cannot lend its answers to the given number of rows.
 func Check(card ml.Card, rows int) error {
 	switch {
-	case card.IsPictures():
+	case card.IsImageModel():
 		return errors.New("predictions can be lent for the rows of a table, but not for images")
-	case !card.Predicts() || len(card.Columns) == 0:
+	case !card.HasTarget() || len(card.Columns) == 0:
 		return errors.New("the model's features and classes are not known yet. Pass its training table with --data")
 	case rows == 0:
 		return errors.New("there are no rows to predict")
@@ -76,7 +76,7 @@ func (w *Writer) Add(ctx context.Context, asked input.Rows) error {
 		}
 		for i, p := range predictions {
 			w.ids.keepSample(w.Len(), part[i], p)
-			w.hashes = append(w.hashes, rowmatch.QuestionHash(part[i], w.card.Columns, w.keyed))
+			w.hashes = append(w.hashes, rowmatch.InputHash(part[i], w.card.Columns, w.keyed))
 			w.records = append(w.records, w.encode(p))
 			if p.Abstain != "" {
 				w.abstained++

@@ -145,7 +145,7 @@ func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, er
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	if !m.card.Predicts() {
+	if !m.card.HasTarget() {
 		return nil, errors.New("the language model's classes are unknown: join a team that has them, or use --label-names")
 	}
 	select {
@@ -156,7 +156,7 @@ func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, er
 	if err := m.reserve(len(rows)); err != nil {
 		return nil, err
 	}
-	ctx, stop := m.server.WhileResponsive(wire.PatientIfTimeAllows(ctx, len(rows)))
+	ctx, stop := m.server.WhileResponsive(wire.WithRateLimitWaitIfTime(ctx, len(rows)))
 	defer stop()
 	answers := make([]ml.Prediction, len(rows))
 	err := contract.InBatches(ctx, answers, 1, func(i, _ int) error {

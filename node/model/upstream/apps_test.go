@@ -95,7 +95,7 @@ func TestAppsOfTutorialsVoteOrSayWhyNot(t *testing.T) {
 
 func TestImageAppsVote(t *testing.T) {
 	urls := startApps(t)
-	team := ml.Card{Labels: []string{"blue", "green", "red"}, Columns: []ml.Column{ml.PictureColumn()}}
+	team := ml.Card{Labels: []string{"blue", "green", "red"}, Columns: []ml.Column{ml.ImageColumn()}}
 	for _, app := range []string{"base64_json", "data_url", "base64_model", "my_image", "top_two", "unsorted_scores", "ranked_names"} {
 		for _, o := range []Options{{Labels: team.Labels, Columns: team.Columns}, {}} { // the labels come from a folder, or only from the team
 			server := mustOpen(t, urls[app], o)

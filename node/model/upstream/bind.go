@@ -35,7 +35,7 @@ func bind(t *curl.Template, o Options) (*binding, error) {
 	case t.Images() > 1:
 		return nil, fmt.Errorf("the curl command uploads %d files, but a model gets one image. Remove the others", t.Images())
 	case t.Images() == 1:
-		o.Columns = []ml.Column{ml.PictureColumn()}
+		o.Columns = []ml.Column{ml.ImageColumn()}
 	}
 	isPasted := len(t.Features()) == 0
 	if isPasted {

@@ -77,7 +77,7 @@ func (s *Server) needsOnlySelector(ctx context.Context, f *candidate) bool {
 	more := *f
 	if card := s.cardOf(f); card.TakesFile() {
 		const pictures = 4
-		s.collect(ctx, &more, s.pictureTrial(ctx, card, pictures))
+		s.collect(ctx, &more, s.imageTrial(ctx, card, pictures))
 	} else if !hasRealNames(f) || f.samples()[0].Reply.IsPage() {
 		return false
 	}
@@ -91,7 +91,7 @@ func (s *Server) needsOnlySelector(ctx context.Context, f *candidate) bool {
 // sendOnce is like sendOne, but reuses an earlier reply of the run.
 func (s *Server) sendOnce(ctx context.Context, f *candidate, b wire.Batch) (wire.Reply, error) {
 	key := string(wire.ToJSON(b.Rows))
-	if !is[*wire.Stated](f) { // a run has only one of these
+	if !is[*wire.CurlFormat](f) { // a run has only one of these
 		key += fmt.Sprintf("%T%[1]q", f.Format)
 	}
 	for _, in := range b.Inputs {

@@ -231,14 +231,14 @@ func TestProbabilitiesAreProposedUnderAnyName(t *testing.T) {
 }
 
 func TestSelectorIsSuggestedForImageAppsHTMLReply(t *testing.T) {
-	o := Options{Labels: []string{"tall", "wide"}, Columns: []ml.Column{ml.PictureColumn()}}
+	o := Options{Labels: []string{"tall", "wide"}, Columns: []ml.Column{ml.ImageColumn()}}
 	folder := t.TempDir()
 	for i := range 40 {
 		file, err := os.Create(filepath.Join(folder, fmt.Sprint(i, ".png")))
 		if err := cmp.Or(err, png.Encode(file, image.NewGray(image.Rect(0, 0, 10+i, 29))), file.Close()); err != nil {
 			t.Fatal(err)
 		}
-		o.Pictures = append(o.Pictures, images.File{Path: file.Name(), Label: o.Labels[i/20]})
+		o.Images = append(o.Images, images.File{Path: file.Name(), Label: o.Labels[i/20]})
 	}
 	var requests atomic.Int32
 	server := serve(t, func(w http.ResponseWriter, r *http.Request) {

@@ -49,7 +49,7 @@ func findCard(ctx context.Context, base wire.Endpoint) (wire.Caucus, error) {
 	if card.Classes != nil {
 		card.Labels = card.Classes
 	}
-	if !card.Predicts() && !card.TakesFile() || len(card.Columns) == 0 {
+	if !card.HasTarget() && !card.TakesFile() || len(card.Columns) == 0 {
 		return wire.Caucus{}, wire.Refuse("%s has no model card", base.Host)
 	}
 	return wire.Caucus{Card: card.Card, Markers: card.Markers, IsNotebook: card.Version == ""}, nil

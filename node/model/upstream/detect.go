@@ -125,7 +125,7 @@ func (s *Server) searchFormat(ctx context.Context, question ml.Row) (*candidate,
 func (s *Server) tryFormats(ctx context.Context, rows []ml.Row) (_ *candidate, retryable []candidate, _ error) {
 	switch c, err := findCard(ctx, s.base); {
 	case err == nil:
-		if !c.Card.Predicts() { // a notebook's picture model may lack labels; use those from Options
+		if !c.Card.HasTarget() { // a notebook's picture model may lack labels; use those from Options
 			c.Card.Labels = s.given.Labels
 		}
 		f := &candidate{Format: c, columns: c.Card.Columns, width: len(c.Card.Columns)}
@@ -168,7 +168,7 @@ func (s *Server) tryFormats(ctx context.Context, rows []ml.Row) (_ *candidate, r
 	if best == nil && !reason.Busy && slices.ContainsFunc(columns, s.mayBeText) {
 		retry(contract.AsText)
 	}
-	wantsPicture := best != nil && len(best.fields) == 1 && isPictureField(best.fields[0].Name)
+	wantsPicture := best != nil && len(best.fields) == 1 && isImageField(best.fields[0].Name)
 	if isNumbered(columns) && (wantsPicture || best == nil && !reason.Busy) { // no column names, so it may take pictures
 		forPictures, _, _ := s.tryUploads(ctx, nil)
 		best = cmp.Or(forPictures, best)

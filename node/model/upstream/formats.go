@@ -37,7 +37,7 @@ type candidate struct {
 	fields    fields      // the schema of each column, if the server publishes one
 	width     int         // number of values in a row; set when the format is tested
 	numbering numbering
-	warning   string        // warning for the user if the server gets too many training pictures wrong; see tryPictures
+	warning   string        // warning for the user if the server gets too many training pictures wrong; see tryImages
 	form      contract.Form // see withForm
 	verification
 }

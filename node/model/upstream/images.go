@@ -20,18 +20,18 @@ type numbering struct {
 	saysIndex bool     // the answer 1 means labels[1], even if another label is named "1"
 }
 
-// tryPictures works out which label each of the model's class indexes means: it sends some training pictures, and returns the
+// tryImages works out which label each of the model's class indexes means: it sends some training pictures, and returns the
 // most accurate mapping. note is a warning if even that is little better than guessing (with two labels, below 62.5%).
-func (s *Server) tryPictures(ctx context.Context, g *candidate) (_ numbering, note string) {
+func (s *Server) tryImages(ctx context.Context, g *candidate) (_ numbering, note string) {
 	const minPictures, maxPictures, timeout = 6, 36, 10 * time.Second
 	card, end := s.cardOf(g), time.Now().Add(timeout)
-	if s.pictures == nil || card.Asks != "" {
+	if s.images == nil || card.Asks != "" {
 		return numbering{}, ""
 	}
 	asText := slices.Sorted(slices.Values(card.Labels)) // torchvision and Keras sort class folders as text: 1, 10, 11, 2
 	all := []numbering{{card.Labels, false}, {card.Labels, true}, {asText, false}, {asText, true}}
 	right, tried := make([]int, len(all)), 0
-	for row, target := range s.trainingPictures(ctx, card, s.testSize(ctx, g, maxPictures)) {
+	for row, target := range s.trainingImages(ctx, card, s.testSize(ctx, g, maxPictures)) {
 		reply, err := s.askOne(ctx, g, row)
 		if isInterrupted(ctx, err) {
 			break
@@ -65,17 +65,17 @@ func (s *Server) tryPictures(ctx context.Context, g *candidate) (_ numbering, no
 	return all[best], note
 }
 
-// trainingPictures yields up to n training pictures with their classes, which take turns. Another host gets none.
-func (s *Server) trainingPictures(ctx context.Context, card ml.Card, n int) iter.Seq2[ml.Row, ml.Prediction] {
+// trainingImages yields up to n training pictures with their classes, which take turns. Another host gets none.
+func (s *Server) trainingImages(ctx context.Context, card ml.Card, n int) iter.Seq2[ml.Row, ml.Prediction] {
 	return func(yield func(ml.Row, ml.Prediction) bool) {
 		if card.Asks != "" {
 			return
 		}
-		order := rand.New(rand.NewPCG(1, 2)).Perm(len(s.pictures))
-		alternateClasses(order, func(i int) string { return s.pictures[i].Label })
+		order := rand.New(rand.NewPCG(1, 2)).Perm(len(s.images))
+		alternateClasses(order, func(i int) string { return s.images[i].Label })
 		for _, i := range order[:min(n, len(order))] {
-			truth := contract.LabelIndex(card.Labels, s.pictures[i].Label)
-			cell, err := images.Cell(ctx, s.pictures[i].Path, false)
+			truth := contract.LabelIndex(card.Labels, s.images[i].Label)
+			cell, err := images.Cell(ctx, s.images[i].Path, false)
 			if err == nil && truth >= 0 && !yield(ml.Row{ml.Text(cell)}, ml.Prediction{Label: truth}) {
 				return
 			}
@@ -83,8 +83,8 @@ func (s *Server) trainingPictures(ctx context.Context, card ml.Card, n int) iter
 	}
 }
 
-func (s *Server) pictureTrial(ctx context.Context, card ml.Card, n int) (t trial) {
-	for row, target := range s.trainingPictures(ctx, card, n) {
+func (s *Server) imageTrial(ctx context.Context, card ml.Card, n int) (t trial) {
+	for row, target := range s.trainingImages(ctx, card, n) {
 		t.rows = append(t.rows, row)
 		t.answers = append(t.answers, target)
 	}

@@ -53,13 +53,13 @@ func TestUnknownRequestFormatGetsImageUploadHint(t *testing.T) {
 
 // numberedFolders returns the folders 1 to 12. The shade of a picture is 20 times its folder.
 func numberedFolders(t *testing.T) Options {
-	o, folder := Options{Columns: []ml.Column{ml.PictureColumn()}}, t.TempDir()
+	o, folder := Options{Columns: []ml.Column{ml.ImageColumn()}}, t.TempDir()
 	for n := 1; n <= 12; n++ {
 		file := images.File{Path: filepath.Join(folder, strconv.Itoa(n)+".png"), Label: strconv.Itoa(n)}
 		if err := os.WriteFile(file.Path, plainPicture(color.Gray{Y: uint8(20 * n)}), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		o.Labels, o.Pictures = append(o.Labels, file.Label), append(o.Pictures, file)
+		o.Labels, o.Images = append(o.Labels, file.Label), append(o.Images, file)
 	}
 	return o
 }

@@ -29,7 +29,7 @@ func (s *Server) input(f *candidate, j int, column ml.Column, form contract.Form
 	if !is[wire.Caucus](f) {
 		in = s.inferredInput(column)
 	}
-	isText := form == contract.AsParsed || is[wire.Query](f) || is[*wire.Stated](f)
+	isText := form == contract.AsParsed || is[wire.Query](f) || is[*wire.CurlFormat](f)
 	switch {
 	case form == contract.AsText, in.Type == ml.TypeBool && isText: // a Boolean as a word, in the table's spelling
 		in.Type = ml.TypeString

@@ -35,11 +35,11 @@ func Adopt(ctx context.Context, own ml.Nameless, mates []Teammate) (named ml.Mod
 	var unconfirmed []Teammate
 	wrong := map[string]bool{} // column orders found to be wrong, as comma-separated names
 	for _, mate := range mates {
-		if _, isServer := own.(*Server); mate.Card.IsPictures() && !isServer {
+		if _, isServer := own.(*Server); mate.Card.IsImageModel() && !isServer {
 			continue
 		}
 		mate.Card = mate.Card.ForDisplay() // a server takes the picture file, not its embedding
-		if isNumbered(mate.Card.Columns) && isNumbered(before.Columns) && before.Predicts() {
+		if isNumbered(mate.Card.Columns) && isNumbered(before.Columns) && before.HasTarget() {
 			continue // the teammate has no column names either
 		}
 		irisModel, found := asIris(ctx, own, mate.Card)

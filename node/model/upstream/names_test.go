@@ -55,7 +55,7 @@ func TestFeatureNamesAreAdoptedOnlyIfOrderFits(t *testing.T) {
 			t.Fatal(err)
 		}
 		m := rule{ml.Card{Target: "saves", Labels: table.Labels, Columns: table.Columns}, label}
-		return Teammate{name, m.card, centroids.Of(table, centroids.MinRows, m.card), m.Predict}
+		return Teammate{name, m.card, centroids.FromDataset(table, centroids.MinRows, m.card), m.Predict}
 	}
 	first, second := func(x []float64) int { return above(x[0], x[1]) }, func(x []float64) int { return above(x[1], x[0]) }
 	ana, bo := mate("ana", "income,rent,age", first), mate("bo", "rent,income,age", second)

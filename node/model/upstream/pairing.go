@@ -61,7 +61,7 @@ func (s *Server) byPosition(f *candidate) (list []int) {
 // IsPositional reports whether the server gets several features without any name, so that their order matters.
 func (s *Server) IsPositional() bool {
 	f := s.format.Load()
-	return f != nil && !is[*wire.Stated](f) && isNumbered(f.columns) && len(s.byPosition(f)) > 1
+	return f != nil && !is[*wire.CurlFormat](f) && isNumbered(f.columns) && len(s.byPosition(f)) > 1
 }
 
 // Pairing returns a note that lists the columns which are sent under another name, or "". Once the order is confirmed, Notes

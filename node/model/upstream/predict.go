@@ -12,7 +12,7 @@ import (
 // WaitOutRateLimits returns a context in which all requests wait for a minute if a server replies with 429, and say so.
 // Without it, only Predict waits that long, and only if its deadline is far away.
 func WaitOutRateLimits(ctx context.Context, say func(format string, args ...any)) context.Context {
-	return wire.Patiently(ctx, func(host string) {
+	return wire.WithRateLimitWait(ctx, func(host string) {
 		say("%s is busy or over its rate limit. Waiting for up to a minute ...", host)
 	})
 }
@@ -29,9 +29,9 @@ func (s *Server) Predict(ctx context.Context, rows []ml.Row) (predictions []ml.P
 	if len(rows) == 0 {
 		return nil, nil
 	}
-	ctx = wire.PatientIfTimeAllows(ctx, len(rows))
+	ctx = wire.WithRateLimitWaitIfTime(ctx, len(rows))
 	f, err := s.detectFormat(ctx, rows[0])
-	if no := wire.AsRefusal(err); no != nil && no.Busy && wire.IsPatient(ctx) {
+	if no := wire.AsRefusal(err); no != nil && no.Busy && wire.WaitsOutRateLimit(ctx) {
 		f, err = s.detectFormat(ctx, rows[0]) // it may have joined the search of an impatient request
 	}
 	if err != nil {
@@ -67,15 +67,15 @@ func (s *Server) contract(f *candidate) contract.Contract {
 	return c
 }
 
-// Answer returns the server's prediction for a row as the server wrote it. Unlike Predict, it needs no classes.
-func (s *Server) Answer(ctx context.Context, row ml.Row) (contract.Answer, error) {
+// RawPrediction returns the server's prediction for a row as the server wrote it. Unlike Predict, it needs no classes.
+func (s *Server) RawPrediction(ctx context.Context, row ml.Row) (contract.RawPrediction, error) {
 	f, err := s.detectFormat(ctx, row)
 	if err != nil {
-		return contract.Answer{}, s.redactError(err)
+		return contract.RawPrediction{}, s.redactError(err)
 	}
 	reply, err := s.askOne(ctx, f, row)
 	if err != nil {
-		return contract.Answer{}, s.redactError(err)
+		return contract.RawPrediction{}, s.redactError(err)
 	}
 	a, err := s.answer(f, reply)
 	if s.stated.secrets.AreIn(a.Label) { // a class may equal a pasted word
@@ -84,8 +84,8 @@ func (s *Server) Answer(ctx context.Context, row ml.Row) (contract.Answer, error
 	return a, s.redactError(err)
 }
 
-// TestAnswers returns the server's predictions for the rows with which it was detected. They are not masked.
-func (s *Server) TestAnswers() []contract.Answer {
+// ProbePredictions returns the server's predictions for the rows with which it was detected. They are not masked.
+func (s *Server) ProbePredictions() []contract.RawPrediction {
 	if f := s.format.Load(); f != nil {
 		return s.answers(f)
 	}

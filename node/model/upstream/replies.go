@@ -97,13 +97,13 @@ func (s *Server) detected(f *candidate, unread ...wire.Reply) detection {
 }
 
 // answer returns the values that the contract selects from a reply, whether or not they are a vote.
-func (s *Server) answer(f *candidate, reply wire.Reply) (contract.Answer, error) {
+func (s *Server) answer(f *candidate, reply wire.Reply) (contract.RawPrediction, error) {
 	_, a, err := s.detected(f).Reply.Find(contract.NewDocument(reply, s.cardOf(f)))
 	return a, err
 }
 
 // answers returns the answer in each sample that has one.
-func (s *Server) answers(f *candidate) (answers []contract.Answer) {
+func (s *Server) answers(f *candidate) (answers []contract.RawPrediction) {
 	for _, sample := range f.samples() {
 		if a, err := s.answer(f, sample.Reply); err == nil {
 			answers = append(answers, a)
@@ -172,7 +172,7 @@ func (s *Server) checkSamples(f *candidate) (differ bool, err error) {
 	err = d.err
 	for _, sample := range f.samples() {
 		_, problem := s.answer(f, sample.Reply)
-		if card.Predicts() && d.Reply.Problem == "" {
+		if card.HasTarget() && d.Reply.Problem == "" {
 			_, problem = s.read(f, sample.Reply)
 		}
 		err = cmp.Or(err, problem)
@@ -185,7 +185,7 @@ func (s *Server) checkSamples(f *candidate) (differ bool, err error) {
 	// While the classes are unknown, an answer cannot be checked against them. One with several words may be an error
 	// message, so reject it if it is long or the same for all rows. Detection runs again once the classes are known.
 	label := answers[0].Label
-	isUnchecked := !card.Predicts() && f.fields == nil && s.stated.reply.Values == nil
+	isUnchecked := !card.HasTarget() && f.fields == nil && s.stated.reply.Values == nil
 	isSentence := strings.ContainsAny(label, " '")
 	if isUnchecked && isSentence && (!differ || len(label) > 60) {
 		return false, wire.Refuse("the server returned %.200q", label)

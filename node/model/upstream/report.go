@@ -24,7 +24,7 @@ type Report struct {
 
 	Warnings []string // about the request
 
-	Answer contract.Answer
+	Answer contract.RawPrediction
 	Vote   ml.Prediction
 	Err    error // why the app does not vote
 
@@ -83,7 +83,7 @@ func (s *Server) inspect(ctx context.Context, f *candidate, failure error) Repor
 	card := s.cardOf(f)
 	more := *f
 	more.refusals = nil
-	if failure == nil || f.samples() != nil || is[*wire.Stated](f) {
+	if failure == nil || f.samples() != nil || is[*wire.CurlFormat](f) {
 		s.collectForReport(ctx, &more, failure != nil)
 	}
 	report := Report{Tried: len(more.samples()), Untyped: f.untried}
@@ -98,13 +98,13 @@ func (s *Server) inspect(ctx context.Context, f *candidate, failure error) Repor
 		report.Warnings = []string{note}
 	}
 	row := s.reportTrial(ctx, f, 1).rows[0]
-	if failure != nil && !is[*wire.Stated](f) && more.samples() == nil {
+	if failure != nil && !is[*wire.CurlFormat](f) && more.samples() == nil {
 		row = s.testRows(f, searchSamples(card.Columns))[0] // the error is about this one
 	}
 	if failure != nil || f.samples() == nil {
 		f = &more
 	}
-	var answers []contract.Answer
+	var answers []contract.RawPrediction
 	for _, sample := range slices.Backward(more.samples()) {
 		a, vote, err := s.interpret(f, sample.Reply)
 		if err == nil && sample.Target != nil {
@@ -119,7 +119,7 @@ func (s *Server) inspect(ctx context.Context, f *candidate, failure error) Repor
 	}
 	report.IsConstant = len(answers) > 1 && allEqual(answers) || report.Tried > 1 && !more.repliesDiffer()
 	s.exchange(ctx, f, row, more.samples(), &report)
-	if failure != nil && (report.Err == nil || !is[*wire.Stated](f)) {
+	if failure != nil && (report.Err == nil || !is[*wire.CurlFormat](f)) {
 		report.Err = s.redactError(failure)
 	}
 	if report.Err != nil || report.Unread != nil {
@@ -137,7 +137,7 @@ func (s *Server) inspect(ctx context.Context, f *candidate, failure error) Repor
 func (s *Server) collectForReport(ctx context.Context, f *candidate, mayNeedMap bool) {
 	const rowsPerClass = 4
 	timeout := 2 * verifyTimeout
-	if wire.IsPatient(ctx) {
+	if wire.WaitsOutRateLimit(ctx) {
 		timeout += wire.RateLimitWait
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
@@ -180,7 +180,7 @@ func (s *Server) reportTrial(ctx context.Context, f *candidate, n int) trial {
 	card := s.cardOf(f)
 	t := s.tableTrial(card, n)
 	if card.TakesFile() {
-		t = s.pictureTrial(ctx, card, n)
+		t = s.imageTrial(ctx, card, n)
 	}
 	if t.rows == nil {
 		t.rows = s.testRows(f, samples(s.withExamples(card.Columns)))
@@ -227,9 +227,9 @@ func (s *Server) suggestions(f *candidate, hasVotes bool) []sniff.Suggestion {
 }
 
 // interpret returns what a reply says, and the vote if the task is known.
-func (s *Server) interpret(f *candidate, reply wire.Reply) (contract.Answer, ml.Prediction, error) {
+func (s *Server) interpret(f *candidate, reply wire.Reply) (contract.RawPrediction, ml.Prediction, error) {
 	a, err := s.answer(f, reply)
-	if detectErr := s.detected(f).err; detectErr != nil || err == nil && !s.cardOf(f).Predicts() {
+	if detectErr := s.detected(f).err; detectErr != nil || err == nil && !s.cardOf(f).HasTarget() {
 		return a, ml.Prediction{}, detectErr
 	}
 	p, err := s.read(f, reply)

@@ -112,7 +112,7 @@ func TestTypesAreNotTriedWhileTheTaskIsUnknown(t *testing.T) {
 		app(w, r)
 	})
 	columns := []ml.Column{ExampleColumn("wait", "40"), ExampleColumn("shop", "north"), ExampleColumn("day", "Monday")}
-	a, err := mustOpen(t, server.URL, Options{Columns: columns}).Answer(t.Context(), numbers(7, 1, 1))
+	a, err := mustOpen(t, server.URL, Options{Columns: columns}).RawPrediction(t.Context(), numbers(7, 1, 1))
 	if err != nil || a.Label != "7" || requests.Load() > 50 {
 		t.Errorf("%+v, %v after %d requests", a, err, requests.Load())
 	}

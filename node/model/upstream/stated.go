@@ -61,7 +61,7 @@ func parseStatement(text string, o Options) (st statement, base *url.URL, err er
 
 func (s *Server) statedCandidate() *candidate {
 	request, columns := s.stated.request, s.Card().Columns
-	f := &candidate{Format: wire.NewStated(request.template), width: len(columns)}
+	f := &candidate{Format: wire.NewCurlFormat(request.template), width: len(columns)}
 	f.setSamples(nil)
 	f.forms = map[string]contract.Form{}
 	unquoted := request.template.Unquoted()

@@ -123,7 +123,7 @@ func TestAFailingAppWithoutATableGetsFiveRequests(t *testing.T) {
 
 func TestEchoedKeyIsRedactedFromPrediction(t *testing.T) {
 	app := serve(t, func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, "Invalid:", r.Header.Get("X-Key")) })
-	a, err := mustOpen(t, "curl -H X-Key:PRIVATE "+app.URL+" -d a={{a}}", Options{}).Answer(t.Context(), numbers(1))
+	a, err := mustOpen(t, "curl -H X-Key:PRIVATE "+app.URL+" -d a={{a}}", Options{}).RawPrediction(t.Context(), numbers(1))
 	if got := fmt.Sprint(a, err); strings.Contains(got, "PRIVATE") || !strings.Contains(got, "[key]") {
 		t.Error(got)
 	}

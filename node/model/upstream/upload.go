@@ -15,11 +15,11 @@ import (
 // uploadFields lists common names of the request field that holds the picture.
 var uploadFields = []string{"file", "image", "img", "picture", "photo", "upload", "imagefile", "image_file", "files", "data", "my_image", "image_base64"}
 
-var isPictureField = regexp.MustCompile(`(?i)image|img|picture|photo|file|64`).MatchString
+var isImageField = regexp.MustCompile(`(?i)image|img|picture|photo|file|64`).MatchString
 
 // tryUploads finds out by trial how an app wants pictures sent. wanted lists any fields that FastAPI reported as missing.
 func (s *Server) tryUploads(ctx context.Context, wanted fields) (_ *candidate, retryable []candidate, _ error) {
-	columns, names := []ml.Column{ml.PictureColumn()}, uploadFields
+	columns, names := []ml.Column{ml.ImageColumn()}, uploadFields
 	for _, g := range findOpenAPI(ctx, s.base, columns) {
 		names = append(g.fields.names(), names...)
 	}
@@ -30,7 +30,7 @@ func (s *Server) tryUploads(ctx context.Context, wanted fields) (_ *candidate, r
 	var all []candidate
 	for _, name := range names {
 		all = append(all, candidate{Format: wire.Upload{Path: path, Field: name}, columns: columns})
-		if s.Card().TakesFile() || isPictureField(name) { // base64 only if it seems to want pictures: a text model accepts it too
+		if s.Card().TakesFile() || isImageField(name) { // base64 only if it seems to want pictures: a text model accepts it too
 			all = append(all, candidate{Format: wire.Upload{Path: path, Field: name, InJSON: base64.StdEncoding.EncodeToString}, columns: columns})
 			all = append(all, candidate{Format: wire.Upload{Path: path, Field: name, InJSON: images.Inline}, columns: columns})
 		}

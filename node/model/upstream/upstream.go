@@ -33,14 +33,14 @@ import (
 
 // Options describe the model, for servers that cannot describe it themselves.
 type Options struct {
-	Target   string            // name of the column that the model predicts
-	Labels   []string          // class names, in the order of the model's class indexes
-	Number   *ml.NumberCard    // set instead of Labels for a regression model
-	Columns  []ml.Column       // input columns, in the order that the model expects
-	Ordered  bool              // the user gave the order of Columns; if false, it may just be a table's order
-	Pictures []images.File     // the model's training pictures
-	Table    *dataset.Dataset  // the model's training table, or nil
-	Reply    contract.Settings // what the owner has stated about replies
+	Target  string            // name of the column that the model predicts
+	Labels  []string          // class names, in the order of the model's class indexes
+	Number  *ml.NumberCard    // set instead of Labels for a regression model
+	Columns []ml.Column       // input columns, in the order that the model expects
+	Ordered bool              // the user gave the order of Columns; if false, it may just be a table's order
+	Images  []images.File     // the model's training pictures
+	Table   *dataset.Dataset  // the model's training table, or nil
+	Reply   contract.Settings // what the owner has stated about replies
 
 	Machine *machine.Machine // provides the network connections; nil means this computer
 
@@ -54,7 +54,7 @@ type Server struct {
 	given       ml.Card // the card built from Options
 	names       ml.Card // labels, columns and target adopted from a teammate
 	ordered     bool    // given.Columns are known to be in the order that the server expects
-	pictures    []images.File
+	images      []images.File
 	table       *dataset.Dataset
 	tableInputs func() []ml.Input
 	*state
@@ -100,7 +100,7 @@ func connect(ctx context.Context, text string, o Options) (*Server, error) {
 		o.Columns = stated.request.columns
 		o.Ordered = true
 	}
-	s := &Server{base: wire.Endpoint{URL: base, Client: wire.NewClient(o.Machine, base)}, ordered: o.Ordered, pictures: o.Pictures, state: &state{}, SendCounter: &SendCounter{}}
+	s := &Server{base: wire.Endpoint{URL: base, Client: wire.NewClient(o.Machine, base)}, ordered: o.Ordered, images: o.Images, state: &state{}, SendCounter: &SendCounter{}}
 	s.stated = stated
 	s.given = ml.Card{Kind: "server", Target: o.Target, Labels: o.Labels, Number: o.Number, Columns: o.Columns, Asks: wire.RemoteHost(base)}
 	if len(o.Columns) == 0 {
@@ -111,7 +111,7 @@ func connect(ctx context.Context, text string, o Options) (*Server, error) {
 		s.table, s.tableInputs = o.Table, sync.OnceValue(o.Table.Inputs)
 		timeout += verifyTimeout
 	}
-	if wire.IsPatient(ctx) {
+	if wire.WaitsOutRateLimit(ctx) {
 		timeout += wire.RateLimitWait
 	}
 	s.Probe(ctx, timeout)
@@ -142,7 +142,7 @@ func (s *Server) Card() ml.Card { return s.cardOf(s.format.Load()) }
 func (s *Server) cardOf(f *candidate) ml.Card {
 	card, names := s.given, s.names
 	if s.stated.request != nil {
-		f = &candidate{Format: &wire.Stated{}, width: len(card.Columns)} // the card needs no detection
+		f = &candidate{Format: &wire.CurlFormat{}, width: len(card.Columns)} // the card needs no detection
 	}
 	if f == nil {
 		return WithNames(card, names)
@@ -219,7 +219,7 @@ func (s *Server) Named(team ml.Card) ml.Model { return s.WithNames(team) }
 // WithNames returns a copy of s whose missing label, target and column names are taken from a teammate's model card.
 func (s *Server) WithNames(team ml.Card) *Server {
 	named := *s
-	if !s.Card().Predicts() {
+	if !s.Card().HasTarget() {
 		named.names = ml.Card{} // drop the previously adopted names, which did not fit
 	}
 	named.names = WithNames(named.names, team)
@@ -232,7 +232,7 @@ func (s *Server) WithNames(team ml.Card) *Server {
 
 // WithNames fills in the labels, target and column names that card lacks, from a second model card.
 func WithNames(card, names ml.Card) ml.Card {
-	if !card.Predicts() {
+	if !card.HasTarget() {
 		if card.Labels = names.Labels; names.Number != nil {
 			card.Number = &ml.NumberCard{} // don't copy the teammate's error figures: they describe another model
 		}

@@ -45,7 +45,7 @@ type verification struct {
 func (s *Server) verify(ctx context.Context, f *candidate) {
 	ctx = withTestRun(ctx)
 	needsTypes := !testRunOf(ctx).isInspection || s.dependsOnTypes(ctx, f)
-	f.numbering, f.warning = s.tryPictures(ctx, f)
+	f.numbering, f.warning = s.tryImages(ctx, f)
 	if is[wire.Caucus](f) || s.cardOf(f).TakesFile() {
 		return
 	}
@@ -66,7 +66,7 @@ func (s *Server) verify(ctx context.Context, f *candidate) {
 	if s.detected(f).Reply.Problem != "" {
 		return
 	}
-	if is[*wire.Stated](f) { // its types and order are stated
+	if is[*wire.CurlFormat](f) { // its types and order are stated
 		f.classOrder, f.isConstant = s.verifyClasses(ctx, f)
 		return
 	}
@@ -111,7 +111,7 @@ func (s *Server) askProbeRows(ctx context.Context, f *candidate) bool {
 // verifyReply collects the samples that detecting the reply needs. It returns false if it was interrupted.
 func (s *Server) verifyReply(ctx context.Context, f *candidate) bool {
 	isFast := f.latency < slowRequest
-	hasLabelAndScores := func(a contract.Answer) bool { return a.Label != "" && (a.Scores != nil || a.Named != nil) }
+	hasLabelAndScores := func(a contract.RawPrediction) bool { return a.Label != "" && (a.Scores != nil || a.Named != nil) }
 	isSuspect := f.ignoresRow || f.samples() == nil || slices.ContainsFunc(s.answers(f), hasLabelAndScores)
 	needsSamples := s.detected(f).NeedsSamples || isFast && isSuspect
 	if needsSamples && !s.askProbeRows(ctx, f) {
@@ -131,8 +131,8 @@ func isInterrupted(ctx context.Context, err error) bool {
 	return err != nil && (ctx.Err() != nil || no != nil && no.Busy)
 }
 
-func allEqual(answers []contract.Answer) bool {
-	return !slices.ContainsFunc(answers, func(a contract.Answer) bool { return !reflect.DeepEqual(a, answers[0]) })
+func allEqual(answers []contract.RawPrediction) bool {
+	return !slices.ContainsFunc(answers, func(a contract.RawPrediction) bool { return !reflect.DeepEqual(a, answers[0]) })
 }
 
 // ignoresInvalidRow reports whether the server repeats its answer for a row that has text in place of each value. A model

@@ -85,7 +85,7 @@ func (s *Server) ClassNote() string {
 	if reply.Problem != "" || len(reply.Shapes) == 0 || reply.Shapes[0].Values != nil || reply.Shapes[0].Positive != "" {
 		return ""
 	}
-	isUnnamed := func(a contract.Answer) bool {
+	isUnnamed := func(a contract.RawPrediction) bool {
 		isIndex := contract.IsNumber(a.Label) || a.Label == "True" || a.Label == "False" || a.Label == "" && a.Scores != nil
 		return isIndex && !slices.Contains(card.Labels, a.Label)
 	}

@@ -47,7 +47,7 @@ type columnTrial struct {
 // Unless maySend, it only sets f.untried.
 func (s *Server) verifyTypes(ctx context.Context, f *candidate, maySend bool) {
 	card, t := s.cardOf(f), typeTrial{server: s, format: f, budget: maxTypeRequests}
-	if !maySend || !card.Predicts() { // without a task no reply is a vote, so no request could tell two forms apart
+	if !maySend || !card.HasTarget() { // without a task no reply is a vote, so no request could tell two forms apart
 		t.budget = 0
 		t.isOver = true
 	}

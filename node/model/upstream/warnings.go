@@ -150,7 +150,7 @@ func (s *Server) typeWarning(f *candidate) string {
 
 // isConstantNumber reports whether a stated request got one number for all test rows. One class would not be unusual.
 func (s *Server) isConstantNumber(f *candidate) bool {
-	if !is[*wire.Stated](f) || s.cardOf(f).Number == nil && s.stated.reply.Scale == 0 {
+	if !is[*wire.CurlFormat](f) || s.cardOf(f).Number == nil && s.stated.reply.Scale == 0 {
 		return false
 	}
 	answers := s.answers(f)

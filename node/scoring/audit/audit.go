@@ -38,14 +38,14 @@ type Evidence struct {
 	Audited   weight.ValidationSet // the votes that may count against their own member
 	Witnesses weight.ValidationSet // the votes that may count against other members, because they are free of leakage
 
-	Seats Seats
+	Seats VoterShares
 }
 
-// Seats has each voter's part in a majority: 1, or 1/n for each of n copies of a model, or 0 if it cannot vote.
-type Seats []float64
+// VoterShares has each voter's part in a majority: 1, or 1/n for each of n copies of a model, or 0 if it cannot vote.
+type VoterShares []float64
 
 // Share returns which share of the team some voters are, if copies count once, and if each member counts.
-func (s Seats) Share(voters []bool) (ofModels, ofMembers float64) {
+func (s VoterShares) Share(voters []bool) (ofModels, ofMembers float64) {
 	members := 0.0
 	for j, seat := range s {
 		if seat > 0 {

@@ -50,7 +50,7 @@ var (
 // evidence returns leak-free votes on some rows, which are near the training data of all models.
 func evidence(rows int, models ...model) audit.Evidence {
 	random := rand.New(rand.NewPCG(1, 1))
-	e := audit.Evidence{Seats: slices.Repeat(audit.Seats{1}, len(models))}
+	e := audit.Evidence{Seats: slices.Repeat(audit.VoterShares{1}, len(models))}
 	for k := range rows {
 		row := weight.Row{Label: k % 2, Number: float64(50 + k%20), Density: slices.Clone(e.Seats)}
 		if models[0](random, row).Probabilities == nil {
@@ -150,7 +150,7 @@ func TestDuplicateModelsCountOnceInMajority(t *testing.T) {
 
 func TestHonestDuplicateModelsFormAQuorum(t *testing.T) {
 	e := evidence(100, good, good, good, swapped, swapped)
-	e.Seats = audit.Seats{1.0 / 3, 1.0 / 3, 1.0 / 3, 1, 1}
+	e.Seats = audit.VoterShares{1.0 / 3, 1.0 / 3, 1.0 / 3, 1, 1}
 	if got := muted(e); !slices.Equal(got, []int{3, 4}) {
 		t.Errorf("muted %v", got)
 	}
@@ -159,7 +159,7 @@ func TestHonestDuplicateModelsFormAQuorum(t *testing.T) {
 // One class has a tenth of the rows. The models see one noisy feature, and differ only in their prior.
 func TestAModelWithBalancedClassWeightsIsNotMuted(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
-	e := audit.Evidence{Seats: audit.Seats{1, 1, 1, 1}}
+	e := audit.Evidence{Seats: audit.VoterShares{1, 1, 1, 1}}
 	for k := range 1000 {
 		row := weight.Row{Label: k % 10 / 9, Density: []float64{1, 1, 1, 1}}
 		likelihoodRatio := math.Exp(float64(row.Label) + random.NormFloat64() - 0.5)

@@ -37,14 +37,14 @@ func (m *slowModel) Predict(ctx context.Context, rows []ml.Row) (predictions []m
 }
 
 // questionsFor returns a team that has only this model, and 500 rows.
-func questionsFor(app *slowModel) (*team.View, collect.Questions) {
+func questionsFor(app *slowModel) (*team.View, collect.Query) {
 	card := team.Card{Card: app.Card()}
 	v := team.Build(team.Facts{
 		Self:  cluster.Member{ID: "ana", Online: true},
 		Cards: map[identity.ID]*team.Profile{"ana": team.NewProfile(card, 0, app)},
 	})
-	q := collect.Questions{Rows: input.Rows{Names: input.NamesOf(card.Columns)}}
-	q.Answerers = func(m *team.Member) []*team.Member { return []*team.Member{m} }
+	q := collect.Query{Rows: input.Rows{Names: input.NamesOf(card.Columns)}}
+	q.VoteSources = func(m *team.Member) []*team.Member { return []*team.Member{m} }
 	for x := range 500 {
 		q.Values = append(q.Values, ml.Row{ml.Number(float64(x))})
 		q.Keys = append(q.Keys, uint64(x))

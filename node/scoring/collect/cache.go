@@ -22,15 +22,15 @@ import (
 
 const (
 	cacheFile      = "votes.gob" // file name in the state directory
-	maxLimitedRows = 50          // a rate-limited member is asked about at most this many rows of one Questions set
+	maxLimitedRows = 50          // a rate-limited member is asked about at most this many rows of one Query set
 )
 
-// Questions is a set of rows to ask the voters about.
-type Questions struct {
+// Query is a set of rows to ask the voters about.
+type Query struct {
 	input.Rows
-	Name      string                            // identifies the set in the cache file
-	Keys      []uint64                          // hash of each row
-	Answerers func(*team.Member) []*team.Member // whom to ask for a voter, best first: its node, or a local copy of its model
+	Name        string                            // identifies the set in the cache file
+	Keys        []uint64                          // hash of each row
+	VoteSources func(*team.Member) []*team.Member // whom to ask for a voter, best first: its node, or a local copy of its model
 
 	// HeldOut, if set, fetches the out-of-fold predictions of a member that has this node's table, so the rows are not sent.
 	// Any other answerer, such as the local copy of a model trained on another table, predicts the rows as usual.
@@ -115,7 +115,7 @@ func (c *Cache) RetryAfter(backoff time.Duration) (wait time.Duration) {
 
 // Ask returns the votes on q, by row and voter. It does not verify a vote's Origin: whether the voter was trained on the
 // row.
-func (c *Cache) Ask(ctx context.Context, v *team.View, q Questions) [][]vote.Ballot {
+func (c *Cache) Ask(ctx context.Context, v *team.View, q Query) [][]vote.Ballot {
 	if c.records == nil {
 		c.records = map[source]record{}
 	}
@@ -130,7 +130,7 @@ func (c *Cache) Ask(ctx context.Context, v *team.View, q Questions) [][]vote.Bal
 		}
 		asking.Go(func() {
 			rows, done := v.Similarity().RowsFor(j, q.Rows), make([]bool, q.Len())
-			for _, m := range q.Answerers(voter) {
+			for _, m := range q.VoteSources(voter) {
 				known := c.predictions(ctx, v, q, m, rows, done)
 				for k, key := range q.Keys {
 					if p, ok := known[key]; ok && !done[k] {
@@ -149,7 +149,7 @@ func (c *Cache) Ask(ctx context.Context, v *team.View, q Questions) [][]vote.Bal
 
 // prune forgets the votes on rows that are not in q, such as labelled rows that were deleted. It keeps the votes of offline
 // members, who cannot be asked again if a row comes back: after a restart, q lacks teammates' labelled rows for a moment.
-func (c *Cache) prune(v *team.View, q Questions) {
+func (c *Cache) prune(v *team.View, q Query) {
 	asked := rowmatch.Count(q.Keys)
 	for from, r := range c.records {
 		if m := v.Member(from.ID); !from.Copy && (m == nil || !m.Online) {
@@ -164,7 +164,7 @@ func (c *Cache) prune(v *team.View, q Questions) {
 
 // predictions returns m's predictions by row hash. It first asks m about the uncached rows, skipping row k if done[k] is
 // set. If m is offline or answers nothing, it returns m's earlier predictions.
-func (c *Cache) predictions(ctx context.Context, v *team.View, q Questions, m *team.Member, rows []ml.Row, done []bool) map[uint64]ml.Prediction {
+func (c *Cache) predictions(ctx context.Context, v *team.View, q Query, m *team.Member, rows []ml.Row, done []bool) map[uint64]ml.Prediction {
 	from := source{m.ID, q.Name, m.LentInUse != nil}
 	now := record{Model: Hash(m.Card.Card, v.Self.Names.List), Version: m.Version, Votes: map[uint64]ml.Prediction{}}
 	if m.TakesOriginals() { // votes that an earlier release has cached were cast without the original cells
@@ -244,7 +244,7 @@ func quota(m *team.Member, missing, answered int) int {
 // fetch returns m's predictions for the rows at the given indexes. After a failure, it has only the first ones, or none.
 // A node before 0.5.0 abstains on every row when its model server is down. So from such a node, a reply of only
 // abstentions is a failure, unless hasAnswered says that the node has voted before.
-func (c *Cache) fetch(ctx context.Context, v *team.View, q Questions, m *team.Member, rows []ml.Row, indexes []int, hasAnswered bool) []ml.Prediction {
+func (c *Cache) fetch(ctx context.Context, v *team.View, q Query, m *team.Member, rows []ml.Row, indexes []int, hasAnswered bool) []ml.Prediction {
 	if q.HeldOut != nil && m.HasOurFolds() {
 		ctx, cancel := context.WithTimeout(ctx, c.Limits.Timeout)
 		defer cancel()

@@ -1,7 +1,7 @@
 // Package collect gathers and stores the members' predictions on labelled rows, for packages scoring and
 // hiddentest.
 //
-// [Answerers] chooses between a member and the local copy of its model, [Ask] sends the rows, and [Save] and [Load] persist
+// [VoteSources] chooses between a member and the local copy of its model, [Ask] sends the rows, and [Save] and [Load] persist
 // the predictions. Package hiddentest calls these for one member at a time. The rows of package scoring change between runs,
 // so it uses a [Cache], which asks all voters at once and sends only the rows that they have not answered yet.
 package collect
@@ -18,10 +18,10 @@ import (
 	"caucus/node/vote"
 )
 
-// Answerers returns whom to ask for m's predictions, best first: m's node, then the local copy of its model, which cannot
+// VoteSources returns whom to ask for m's predictions, best first: m's node, then the local copy of its model, which cannot
 // tell which rows it was trained on. With localOnly, the rows must not leave this machine; if no model can answer then,
 // whyNot has the reason.
-func Answerers(v *team.View, m *team.Member, localOnly bool) (_ []*team.Member, whyNot string) {
+func VoteSources(v *team.View, m *team.Member, localOnly bool) (_ []*team.Member, whyNot string) {
 	switch {
 	case localOnly:
 		local, whyNot := v.LocalVoter(m)
@@ -30,9 +30,9 @@ func Answerers(v *team.View, m *team.Member, localOnly bool) (_ []*team.Member, 
 		}
 		return []*team.Member{local}, ""
 	case m.Lent != nil:
-		return []*team.Member{m.AnsweredBy(nil), m.AnsweredBy(m.Lent)}, ""
+		return []*team.Member{m.VotingWith(nil), m.VotingWith(m.Lent)}, ""
 	}
-	return []*team.Member{m.AnsweredBy(nil)}, ""
+	return []*team.Member{m.VotingWith(nil)}, ""
 }
 
 // NoVotes returns a table of votes, indexed by row and voter, in which nobody has answered yet.

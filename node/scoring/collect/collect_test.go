@@ -68,12 +68,12 @@ func TestCollect(t *testing.T) {
 			if !c.noCopy {
 				f.LentModels = map[identity.ID]*team.LentModel{"bo": {Model: lent}}
 			}
-			v, q := team.Build(f), collect.Questions{Rows: input.Rows{Names: input.NamesOf(card.Columns)}}
+			v, q := team.Build(f), collect.Query{Rows: input.Rows{Names: input.NamesOf(card.Columns)}}
 			for x := range 20 + 10*run {
 				q.Values, q.Keys = append(q.Values, ml.Row{ml.Number(float64(x))}), append(q.Keys, collect.Hash(x))
 			}
-			q.Answerers = func(m *team.Member) []*team.Member {
-				all, _ := collect.Answerers(v, m, c.localOnly)
+			q.VoteSources = func(m *team.Member) []*team.Member {
+				all, _ := collect.VoteSources(v, m, c.localOnly)
 				return all
 			}
 			cache := collect.Cache{Limits: collect.Limits{BatchCells: c.batchCells}}

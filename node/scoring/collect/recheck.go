@@ -75,7 +75,7 @@ func (c *Cache) Changed(v *team.View) (changed team.IDs) {
 
 // hasChanged does a recheck if one is due, and reports whether m's answers differ from the cached ones.
 func (c *Cache) hasChanged(
-	ctx context.Context, v *team.View, q Questions, m *team.Member, rows []ml.Row, cached map[uint64]ml.Prediction,
+	ctx context.Context, v *team.View, q Query, m *team.Member, rows []ml.Row, cached map[uint64]ml.Prediction,
 ) bool {
 	isOutOfFold := q.HeldOut != nil && m.HasOurFolds() // such votes are computed only once
 	hadOutage, isDue := c.due[m.ID]

@@ -23,7 +23,7 @@ import (
 
 // topic is the message type that asks a member with the same table for its out-of-fold predictions, by row position. A node
 // always asks for the same positions, so the request reveals nothing about the rows that it labels or tests.
-var topic = cluster.Topic{Name: "held-out", Question: cluster.One(api.SentNothing), Answer: countVotes}
+var topic = cluster.Topic{Name: "held-out", Request: cluster.SingleItem(api.SentNothing), Reply: countVotes}
 
 func countVotes(_ context.Context, body []byte) (string, int) {
 	votes, _ := binary.Uvarint(body)
@@ -57,7 +57,7 @@ func maxPerMessage(labels int) int { return 1 + 100_000/(1+labels) }
 
 func (h *Votes) answer(ctx context.Context, from identity.ID, question []byte) ([]byte, error) {
 	var r request
-	limit := maxPerMessage(len(h.team.Now().Self.Labels))
+	limit := maxPerMessage(len(h.team.CurrentView().Self.Labels))
 	if len(question) > 20*limit+100 || json.Unmarshal(question, &r) != nil || len(r.Positions) > limit {
 		return nil, fmt.Errorf("request out-of-fold predictions for at most %d rows", limit)
 	}
@@ -143,7 +143,7 @@ func hasCardSince(m *team.Member, version uint32) bool {
 // Of returns m's out-of-fold predictions for rows of this node's table. m must be this node, or have the same table. If a
 // lent copy of m's model answers in its place, that copy must include these predictions.
 func (h *Votes) Of(ctx context.Context, m *team.Member, rows []int) (all []ml.Prediction, err error) {
-	self := h.team.Now().Self
+	self := h.team.CurrentView().Self
 	if m.ID == self.ID {
 		for _, row := range rows {
 			all = append(all, h.own.Load().of(row))

@@ -18,7 +18,7 @@ import (
 )
 
 // topicByID asks a member for its out-of-fold predictions, keyed by id. The request is empty, so it reveals no id.
-var topicByID = cluster.Topic{Name: "held-out-by-id", Question: cluster.One(api.SentNothing), Answer: countVotes}
+var topicByID = cluster.Topic{Name: "held-out-by-id", Request: cluster.SingleItem(api.SentNothing), Reply: countVotes}
 
 const idKeySize = 8
 
@@ -133,7 +133,7 @@ func (h *Votes) isTrainingRow(asked input.Rows, ids []string) []bool {
 				compared = append(compared, j)
 			}
 		}
-		found[i] = compared != nil && rowmatch.QuestionHash(cells, columns, compared) == rowmatch.QuestionHash(own, columns, compared)
+		found[i] = compared != nil && rowmatch.InputHash(cells, columns, compared) == rowmatch.InputHash(own, columns, compared)
 	}
 	return found
 }

@@ -27,7 +27,7 @@ func (h *Votes) HasCellsOf(m *team.Member) bool {
 		}
 	}
 	if m.Match == team.SameIDs {
-		own := h.team.Now().Self.Names // a notebook's card also has the nearly empty columns, which a teammate may have filled
+		own := h.team.CurrentView().Self.Names // a notebook's card also has the nearly empty columns, which a teammate may have filled
 		return !slices.ContainsFunc(used, func(name string) bool {
 			isKnown := own.Has(name) || ml.FindName(ml.Names(h.Table.Columns), name) >= 0
 			return !isKnown || h.RowIDs.Table.Differs(m.RowIDs.Table, name)
@@ -40,17 +40,17 @@ func (h *Votes) digestOfColumns(member identity.ID, names []string) string {
 	return rowmatch.ColumnDigest(h.Table, h.Table.Columns, names, h.hashes.Order, string(member))
 }
 
-// Spare returns the indexes of the columns that a model is known not to rely on. These are the columns that its table t
+// UnusedColumns returns the indexes of the columns that a model is known not to rely on. These are the columns that its table t
 // lacks and, for a built-in model fitted on t, those that alone explain under 10% of the target and have low permutation
 // importance.
-func Spare(model ml.Model, t *dataset.Dataset) (spare []int) {
+func UnusedColumns(model ml.Model, t *dataset.Dataset) (spare []int) {
 	const little = 0.1
 	card, relies := model.Card(), map[string]bool{}
 	isFitted := train.IsFittedOn(model, t)
 	for _, c := range t.Columns {
 		relies[c.Name] = !isFitted || c.Tells == 0 || c.Tells >= 100*little // 0 means not measured
 	}
-	for k, name := range card.Facts.Relied() {
+	for k, name := range card.Facts.ImportantFeatures() {
 		relies[name] = relies[name] || card.Facts.Relies[k].Loss >= little
 	}
 	for j, c := range card.Columns {

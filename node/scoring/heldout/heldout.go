@@ -108,7 +108,7 @@ func New(c Config, m ml.Model, minRows int) *Votes {
 // Start publishes hashes of this node's training table, and serves its model's out-of-fold votes. It returns nil without a
 // table.
 func Start(t *team.Team, c Config) *Votes {
-	self := t.Now().Self
+	self := t.CurrentView().Self
 	h := New(c, self.Model, self.Least)
 	if h == nil {
 		if model, ok := self.Model.(ml.BuiltIn); ok {
@@ -160,7 +160,7 @@ func (h *Votes) receive(ctx context.Context) {
 	case given.Reported:
 		h.team.SetFolds(team.FoldsReported)
 	case given.Checked:
-		cells := h.digestOfColumns(h.team.Now().Self.ID, ml.Names(h.Table.Columns))
+		cells := h.digestOfColumns(h.team.CurrentView().Self.ID, ml.Names(h.Table.Columns))
 		h.team.SetCheckedFolds(team.FoldsReady, team.LeakCheck{Passed: true, Cells: cells})
 	default:
 		h.team.SetFolds(team.FoldsReady)

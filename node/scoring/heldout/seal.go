@@ -113,7 +113,7 @@ func (h *Votes) hashOfColumns(names []string) []byte {
 	}
 	mac := hmac.New(sha256.New, h.hashes.Order)
 	for row := 0; row < h.Table.Len(); row += 1 + h.Table.Len()/maxRows {
-		sum := rowmatch.QuestionHash(h.Table.Row(row), h.Table.Columns, indexes)
+		sum := rowmatch.InputHash(h.Table.Row(row), h.Table.Columns, indexes)
 		mac.Write(sum[:])
 	}
 	return mac.Sum(nil)

@@ -13,7 +13,7 @@ import (
 )
 
 // classify scores three members that each know a row's class with the probability skill, and otherwise guess.
-func classify(random *rand.Rand, rows int, skill float64) *metrics.Board {
+func classify(random *rand.Rand, rows int, skill float64) *metrics.Accumulator {
 	board := metrics.New(members, []string{"0", "1"}, soft)
 	for range rows {
 		class := random.IntN(2)
@@ -31,7 +31,7 @@ func classify(random *rand.Rand, rows int, skill float64) *metrics.Board {
 }
 
 // regress scores one member that explains the share skill of the target's variance.
-func regress(random *rand.Rand, rows int, skill float64) *metrics.Board {
+func regress(random *rand.Rand, rows int, skill float64) *metrics.Accumulator {
 	own := func(votes []vote.Ballot) vote.Result { return vote.Result{Number: votes[0].Number} }
 	board := metrics.New(members[:1], nil, metrics.Ensembles{Joint: own})
 	for range rows {
@@ -45,7 +45,7 @@ func regress(random *rand.Rand, rows int, skill float64) *metrics.Board {
 func TestTheVerdictSaysIfNoModelBeatsTheBaseline(t *testing.T) {
 	for _, c := range []struct {
 		rule        string
-		score       func(*rand.Rand, int, float64) *metrics.Board
+		score       func(*rand.Rand, int, float64) *metrics.Accumulator
 		rows        int
 		skill       float64
 		least, most int // how often in 100 tables it may say so

@@ -25,8 +25,8 @@ type CombineFunc func(votes []vote.Ballot) vote.Result
 // (Anyone), and with its full extra weight (Personal). The last two are nil if that vote has no extra weight.
 type Ensembles struct{ Joint, Anyone, Personal CombineFunc }
 
-// A Board accumulates scores row by row.
-type Board struct {
+// An Accumulator adds up scores row by row.
+type Accumulator struct {
 	Thresholds vote.Thresholds // if set, they choose the class wherever there are probabilities
 
 	classes   []string // empty for regression
@@ -45,9 +45,9 @@ type Board struct {
 	example      string       // one true target that no model can give, for messages
 }
 
-// New returns an empty Board for the named members. Pass no classes for regression.
-func New(members, classes []string, ensembles Ensembles) *Board {
-	b := &Board{classes: classes, ensembles: ensembles}
+// New returns an empty Accumulator for the named members. Pass no classes for regression.
+func New(members, classes []string, ensembles Ensembles) *Accumulator {
+	b := &Accumulator{classes: classes, ensembles: ensembles}
 	for _, name := range members {
 		b.members = append(b.members, newScorer(name, len(classes), allBins/len(members)))
 	}
@@ -83,13 +83,13 @@ func indicator(yes bool) int {
 }
 
 // Add counts one row, given its true target and each member's vote. Pass an abstention for a vote that must not be scored.
-func (b *Board) Add(answer string, votes []vote.Ballot) {
+func (b *Accumulator) Add(answer string, votes []vote.Ballot) {
 	b.cases++
-	b.AddToCase(answer, votes)
+	b.AddDependent(answer, votes)
 }
 
-// AddToCase is like Add for a row that is not independent of the previous one: a duplicate, or a row of the same person.
-func (b *Board) AddToCase(answer string, votes []vote.Ballot) {
+// AddDependent is like Add for a row that is not independent of the previous one: a duplicate, or a row of the same person.
+func (b *Accumulator) AddDependent(answer string, votes []vote.Ballot) {
 	actual, known := b.read(answer)
 	actual.caseID = b.cases
 	if !known {
@@ -123,7 +123,7 @@ func (b *Board) AddToCase(answer string, votes []vote.Ballot) {
 }
 
 // choose returns the class to score.
-func (b *Board) choose(label int, probabilities []float64) int {
+func (b *Accumulator) choose(label int, probabilities []float64) int {
 	if b.Thresholds == nil || probabilities == nil || label < 0 {
 		return label
 	}
@@ -137,7 +137,7 @@ func probabilities(v vote.Ballot) []float64 {
 	return v.Probabilities
 }
 
-func (b *Board) read(answer string) (_ truth, known bool) {
+func (b *Accumulator) read(answer string) (_ truth, known bool) {
 	if len(b.classes) == 0 {
 		x, ok := ml.ReadNumber(answer)
 		return truth{label: -1, number: x}, ok
@@ -149,7 +149,7 @@ func (b *Board) read(answer string) (_ truth, known bool) {
 }
 
 // addEnsembles scores each ensemble's prediction for one row.
-func (b *Board) addEnsembles(actual truth, votes []vote.Ballot) {
+func (b *Accumulator) addEnsembles(actual truth, votes []vote.Ballot) {
 	add := func(p *scorer, r vote.Result) { p.add(actual, b.choose(r.Label, r.Shares), r.Number, r.Shares) }
 	joint := b.ensembles.Joint(votes)
 	joint.Label = b.choose(joint.Label, joint.Shares)
@@ -180,7 +180,7 @@ func (b *Board) addEnsembles(actual truth, votes []vote.Ballot) {
 }
 
 // addWithout scores, for each member, the ensemble prediction with that member left out.
-func (b *Board) addWithout(actual truth, votes []vote.Ballot, voters int) {
+func (b *Accumulator) addWithout(actual truth, votes []vote.Ballot, voters int) {
 	for j, m := range b.members {
 		loss, own := b.joint.last, votes[j]
 		switch {
@@ -213,7 +213,7 @@ func plainMean(votes []vote.Ballot, labels int) vote.Result {
 
 // Evaluation returns the scores on all rows so far, with the members in the order passed to New. It has no notes on rare
 // labels: those need each member's weight (Score.Counts), so the caller sets the weights and then calls Rare.
-func (b *Board) Evaluation() api.Evaluation {
+func (b *Accumulator) Evaluation() api.Evaluation {
 	e := api.Evaluation{Rows: b.rows, Joint: b.score(b.joint), Always: b.constantBaseline(), Nobody: b.nobody, Classes: b.classes, Confusion: b.confusion}
 	ranked, voters := b.ranked(), 0
 	for _, m := range b.members {
@@ -253,7 +253,7 @@ func (b *Board) Evaluation() api.Evaluation {
 }
 
 // constantBaseline scores the best constant prediction: the most common label, or the median.
-func (b *Board) constantBaseline() api.Score {
+func (b *Accumulator) constantBaseline() api.Score {
 	if b.numbers != nil {
 		median := stat.Quantile(0.5, stat.Empirical, slices.Sorted(slices.Values(b.numbers)), nil)
 		p := newScorer("always "+ml.Thousands(ml.Round(median, cmp.Or(b.joint.mean(), median)/10)), 0, 0)
@@ -275,7 +275,7 @@ func (b *Board) constantBaseline() api.Score {
 	return withAccuracy(s, 1)
 }
 
-func (b *Board) notes() []api.EvaluationFinding {
+func (b *Accumulator) notes() []api.EvaluationFinding {
 	switch {
 	case b.unknown == 0:
 		return nil

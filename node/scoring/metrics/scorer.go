@@ -77,7 +77,7 @@ func (p *scorer) lead(other *scorer) float64 {
 	return d.gains / math.Sqrt(d.cases.squares)
 }
 
-func (b *Board) score(p *scorer) api.Score {
+func (b *Accumulator) score(p *scorer) api.Score {
 	s := api.Score{Name: p.name, Counted: int(p.rows)}
 	effect := p.designEffect()
 	if len(b.classes) > 0 {

@@ -27,14 +27,14 @@ const (
 )
 
 // ranked returns the members that can be compared, the best first.
-func (b *Board) ranked() []*scorer {
+func (b *Accumulator) ranked() []*scorer {
 	ranked := slices.DeleteFunc(slices.Clone(b.members), func(m *scorer) bool { return m.rows == 0 || m.rows < minAnswered*b.joint.rows })
 	slices.SortStableFunc(ranked, func(x, y *scorer) int { return cmp.Compare(y.gain(b.joint), x.gain(b.joint)) })
 	return ranked
 }
 
 // matters reports whether a difference from the ensemble prediction's mean loss is large enough to show.
-func (b *Board) matters(difference float64) bool {
+func (b *Accumulator) matters(difference float64) bool {
 	if len(b.classes) == 0 {
 		return math.Abs(difference) > minDifference*b.joint.mean()
 	}
@@ -42,7 +42,7 @@ func (b *Board) matters(difference float64) bool {
 }
 
 // verdict says which member is best, and whether the ensemble is significantly better or worse. A lone member gets none.
-func (b *Board) verdict(ranked []*scorer) []api.EvaluationFinding {
+func (b *Accumulator) verdict(ranked []*scorer) []api.EvaluationFinding {
 	switch {
 	case 2*b.unknown > b.rows:
 		return []api.EvaluationFinding{finding.WrongColumn.With()}
@@ -69,7 +69,7 @@ func (b *Board) verdict(ranked []*scorer) []api.EvaluationFinding {
 // baselineVerdict says if no member or ensemble is clearly better than the baseline. The AUC and R² count too, since a
 // rare class or a weak signal hardly shows in the accuracy or the MAE. It uses only figures that the leaderboard shows:
 // a paired test could reveal a small count of the confusion matrix.
-func (b *Board) baselineVerdict(e api.Evaluation) []api.EvaluationFinding {
+func (b *Accumulator) baselineVerdict(e api.Evaluation) []api.EvaluationFinding {
 	isNumber := e.Always.Number != nil
 	isConstant := e.Always.Accuracy == 1 || isNumber && e.Always.Number.Error == 0
 	if e.Joint.Counted < minBaselineRows || isConstant || 2*b.unknown > b.rows {
@@ -99,7 +99,7 @@ func (b *Board) baselineVerdict(e api.Evaluation) []api.EvaluationFinding {
 }
 
 // adviseChoice recommends --for me or --for anyone if that scores significantly better on these rows.
-func (b *Board) adviseChoice() []api.EvaluationFinding {
+func (b *Accumulator) adviseChoice() []api.EvaluationFinding {
 	audience, ensemble := api.ForMe, b.personal
 	if b.anyone.loss < b.personal.loss {
 		audience, ensemble = api.ForAnyone, b.anyone

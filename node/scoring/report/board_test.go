@@ -16,7 +16,7 @@ func TestLeaderboardExportStripsControlCharacters(t *testing.T) {
 	}}
 	board.Together, board.Always = &api.Reference{Name: text, Text: text}, &api.Reference{Name: text, Text: text}
 	for _, ending := range []string{".csv", ".html"} {
-		file, err := report.BoardFile(board, ending, "0.7.0", time.Time{})
+		file, err := report.LeaderboardFile(board, ending, "0.7.0", time.Time{})
 		if got := string(file); err != nil || strings.ContainsAny(got, "\x1b\u009b\u202e\r") || strings.Contains(got, ",=1") || !strings.Contains(got, "a[2Jb") {
 			t.Errorf("%s: %v\n%q", ending, err, got)
 		}

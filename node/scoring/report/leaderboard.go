@@ -25,8 +25,8 @@ var boardPage = template.Must(template.New("board").Parse(boardText))
 
 // Errors that File returns if there is nothing to write.
 var (
-	ErrNothing = errors.New("nothing was evaluated")
-	ErrNoBoard = errors.New("only the leaderboard of a hidden test can be saved as CSV, and your team has none. Name a file such as report.html")
+	ErrNothing       = errors.New("nothing was evaluated")
+	ErrNoLeaderboard = errors.New("only the leaderboard of a hidden test can be saved as CSV, and your team has none. Name a file such as report.html")
 )
 
 // File returns an evaluation's report or, if it has one, its hidden test's leaderboard. The file extension (ending) is
@@ -34,17 +34,17 @@ var (
 func File(e api.Evaluation, wanted Columns, ending, version string, now time.Time) ([]byte, error) {
 	switch {
 	case e.Board == nil && ending == ".csv":
-		return nil, ErrNoBoard
+		return nil, ErrNoLeaderboard
 	case e.Board == nil && e.Joint.Counted == 0:
 		return nil, ErrNothing
 	case e.Board == nil:
 		return Page(e, wanted, version, now)
 	}
-	return BoardFile(e.Board, ending, version, now)
+	return LeaderboardFile(e.Board, ending, version, now)
 }
 
-// BoardFile returns a hidden test's leaderboard as CSV if the file extension (ending) is .csv, else as a web page.
-func BoardFile(b *api.Board, ending, version string, now time.Time) ([]byte, error) {
+// LeaderboardFile returns a hidden test's leaderboard as CSV if the file extension (ending) is .csv, else as a web page.
+func LeaderboardFile(b *api.Board, ending, version string, now time.Time) ([]byte, error) {
 	var file bytes.Buffer
 	if ending != ".csv" {
 		err := boardPage.Execute(&file, map[string]any{"Title": Title(b), "Note": plain.Line(b.Note), "Board": b, "Cells": Entries(b), "Version": version, "Now": now})
@@ -55,7 +55,7 @@ func BoardFile(b *api.Board, ending, version string, now time.Time) ([]byte, err
 	for _, entry := range b.Entries {
 		rank, figure := "", ""
 		if entry.Rank > 0 {
-			rank, figure = strconv.Itoa(entry.Rank), ml.Number(ml.Digits(entry.Figure, 6)).String()
+			rank, figure = strconv.Itoa(entry.Rank), ml.Number(ml.RoundSignificant(entry.Figure, 6)).String()
 		}
 		note := strings.Trim(cmp.Or(entry.Reason, entry.Note)+"; "+b.Note, "; ")
 		rows = append(rows, []string{rank, cell(entry.Name), cell(entry.Model), figure, strconv.Itoa(entry.Tries), cell(note)})

@@ -21,27 +21,27 @@ import (
 // Columns selects optional columns.
 type Columns struct{ AUC, LogLoss bool }
 
-// A Scoreboard is the leaderboard as the terminal and the printed report show it.
-type Scoreboard struct {
+// A Leaderboard is the leaderboard as the terminal and the printed report show it.
+type Leaderboard struct {
 	Titles  []string // column titles, without the column of names
 	Lines   []Line
 	Remarks []string // sentences about members
 	Missing []string // why a requested column is empty
 }
 
-// A Line is a line of the leaderboard with one cell for each of Scoreboard.Titles.
+// A Line is a line of the leaderboard with one cell for each of Leaderboard.Titles.
 type Line struct {
 	api.CellLine
 	Cells []string
 }
 
 // New builds the leaderboard of an evaluation, with the default columns plus the optional ones set in wanted.
-func New(e api.Evaluation, wanted Columns) Scoreboard {
+func New(e api.Evaluation, wanted Columns) Leaderboard {
 	if e.Cells == nil { // nodes before 0.7.0 send no cells
 		AddCells(&e)
 	}
 	e.Cells = withLabels(e.Cells)
-	b := Scoreboard{Remarks: e.Cells.Remarks, Missing: missing(e.Joint, wanted)}
+	b := Leaderboard{Remarks: e.Cells.Remarks, Missing: missing(e.Joint, wanted)}
 	for _, line := range e.Cells.Lines {
 		if !line.Optional {
 			b.Lines = append(b.Lines, Line{CellLine: line})
@@ -78,7 +78,7 @@ func missing(joint api.Score, wanted Columns) []string {
 }
 
 // Cells returns the table for the terminal: the titles, then each line with its name first.
-func (b Scoreboard) Cells() [][]string {
+func (b Leaderboard) Cells() [][]string {
 	rows := [][]string{append([]string{"NAME"}, b.Titles...)}
 	for _, line := range b.Lines {
 		rows = append(rows, append([]string{line.Label}, line.Cells...))
@@ -104,7 +104,7 @@ func Page(e api.Evaluation, wanted Columns, version string, now time.Time) ([]by
 	var page bytes.Buffer
 	err := pages.Execute(&page, struct {
 		api.Evaluation
-		Scoreboard
+		Leaderboard
 		Matrix         confusionTable
 		Rare           []string
 		ShareableNotes []string

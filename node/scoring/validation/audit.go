@@ -15,8 +15,8 @@ import (
 
 // trainingRows returns the votes on this node's table: on its centroids if a teammate could be asked only about those.
 func (r *Result) trainingRows() []Row {
-	if len(r.Means) > 0 {
-		return r.Means
+	if len(r.Centroids) > 0 {
+		return r.Centroids
 	}
 	return r.table
 }
@@ -25,7 +25,7 @@ func (r *Result) trainingRows() []Row {
 // A sound model can fail on centroids, so a lent one passes if it does well on the real rows.
 func (r *Result) audit() []audit.Verdict {
 	verdicts := r.auditOn(r.trainingRows())
-	if len(r.Means) == 0 || !slices.ContainsFunc(r.View.Voters, (*team.Member).HasLentModel) {
+	if len(r.Centroids) == 0 || !slices.ContainsFunc(r.View.Voters, (*team.Member).HasLentModel) {
 		return verdicts
 	}
 	for j, onRows := range r.auditOn(r.table) {
@@ -58,10 +58,10 @@ func (r *Result) auditOn(training []Row) []audit.Verdict {
 	return audit.Run(e)
 }
 
-func (r *Result) isWitness(row Row, voter int) bool { return r.isUsable(vote.Answer, row, voter) }
+func (r *Result) isWitness(row Row, voter int) bool { return r.isUsable(vote.JoinEnsemble, row, voter) }
 
 func (r *Result) isAuditable(row Row, voter int) bool {
-	return r.isUsable(vote.Answer|vote.UpperBound, row, voter)
+	return r.isUsable(vote.JoinEnsemble|vote.UpperBound, row, voter)
 }
 
 // onlyVotes returns the row without the votes that keep rejects.
@@ -79,12 +79,12 @@ func (r *Result) onlyVotes(row Row, keep func(Row, int) bool) weight.Row {
 // withTableMates gives this node's vote on a centroid to the teammates that cross-validate on the same table, since
 // they are not asked about centroids. Their votes on the real rows would be unfair to those who are.
 func (r *Result) withTableMates(row Row) Row {
-	if row.Votes[0].Origin != vote.GroupMean {
+	if row.Votes[0].Origin != vote.Centroid {
 		return row
 	}
 	row.Votes = slices.Clone(row.Votes)
 	for j, m := range r.View.Voters {
-		if row.Votes[j].Abstain != "" && m.CanVote() && r.credibility[j].origin(OnTable(m)).Allows(vote.LowerWeight) {
+		if row.Votes[j].Abstain != "" && m.CanVote() && r.credibility[j].origin(OriginOnTrainingRows(m)).Allows(vote.LowerWeight) {
 			row.Votes[j] = row.Votes[0]
 		}
 	}
@@ -124,7 +124,7 @@ func (r *Result) stands(m *team.Member, earlier team.Verdict, now audit.Verdict)
 		return true
 	}
 	present, absent := r.attendance()
-	lacksVotes := r.Failed || r.View.Self.IsFitting()
+	lacksVotes := r.Failed || r.View.Self.IsCrossValidating()
 	switch {
 	case absent == 0 && !lacksVotes:
 		return false
@@ -159,7 +159,7 @@ func (r *Result) auditFigures() (notes []api.EvaluationFinding) {
 		if !r.Learned.FailsAudit(m) || verdict.Rows == 0 {
 			continue
 		}
-		onCentroids := j > 0 && len(r.Means) > 0
+		onCentroids := j > 0 && len(r.Centroids) > 0
 		isStandIn := onCentroids && verdict.Best == 0 && !ml.IsBuiltIn(r.View.Self.Model)
 		notes = append(notes, finding.AuditFigures.With(
 			"member", m.Name, "rows", verdict.Rows, "number", r.View.Self.Number != nil, "loss", verdict.Loss,

@@ -44,7 +44,7 @@ func TestPossibleTrainingRowsOnlyLowerWeight(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := withLabelledTable(c.change, builtIn("ana", 0.9), app("bo", c.accuracy))
-			bo := r.Scoreboard("", api.ForAnyone).Members[1]
+			bo := r.Leaderboard("", api.ForAnyone).Members[1]
 			if bo.Counts < c.least || bo.Counts > c.most || bo.Rank != 0 || bo.Counted != 0 {
 				t.Errorf("bo has the weight %v and rank %d", bo.Counts, bo.Rank)
 			}
@@ -98,7 +98,7 @@ func TestDuplicateModelNeedsSameTableKindAndVotes(t *testing.T) {
 			if len(r.Learned.CopyOf) != c.want {
 				t.Fatalf("the copies are %v", r.Learned.CopyOf)
 			}
-			ana := r.Scoreboard("", api.ForAnyone).Members[0].Counts
+			ana := r.Leaderboard("", api.ForAnyone).Members[0].Counts
 			if c.want > 0 && math.Abs(ana-0.5) > 0.1 {
 				t.Errorf("beside two copies of an equally good model, ana has the weight %v", ana)
 			}

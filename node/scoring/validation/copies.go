@@ -15,7 +15,7 @@ import (
 // same table and type, and the same probabilities on all the rows that both have voted on.
 func (e *Evidence) findCopies() map[identity.ID]identity.ID {
 	var copyOf map[identity.ID]identity.ID
-	rows := slices.Concat(e.Table, e.Means, e.Labelled, e.Taught, e.Test)
+	rows := slices.Concat(e.Table, e.Centroids, e.Labelled, e.PeerLabelled, e.Test)
 	for j, m := range e.View.Voters {
 		for i, first := range e.View.Voters[:j] {
 			isFirst := copyOf[first.ID] == "" || copyOf[first.ID] == first.ID
@@ -40,7 +40,7 @@ func voteAlike(rows []Row, i, j int) bool {
 	for k := range rows {
 		a := &rows[k].Votes[i]
 		b := &rows[k].Votes[j]
-		isRefitted := i == 0 && a.Origin == vote.GroupMean // this node predicts its centroids out of fold
+		isRefitted := i == 0 && a.Origin == vote.Centroid // this node predicts its centroids out of fold
 		if a.Abstain != "" || b.Abstain != "" || a.Origin != b.Origin || isRefitted {
 			continue
 		}
@@ -53,12 +53,12 @@ func voteAlike(rows []Row, i, j int) bool {
 	return compared > 0
 }
 
-func (r *Result) seats() audit.Seats {
+func (r *Result) seats() audit.VoterShares {
 	copies := map[identity.ID]float64{}
 	for _, first := range r.copyOf {
 		copies[first]++
 	}
-	seats := make(audit.Seats, len(r.View.Voters))
+	seats := make(audit.VoterShares, len(r.View.Voters))
 	for j, m := range r.View.Voters {
 		if m.CanVote() {
 			seats[j] = 1 / max(1, copies[r.copyOf[m.ID]])

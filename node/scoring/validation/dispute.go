@@ -18,7 +18,7 @@ func (r *Result) checkTable() {
 	if r.View.Self.IsTrusted || len(r.View.Voters) == 1 {
 		return
 	}
-	set := r.validationSet(vote.Answer, r.withStandIns(r.trainingRows()), 1, r.equalFactors())
+	set := r.validationSet(vote.JoinEnsemble, r.withStandIns(r.trainingRows()), 1, r.equalFactors())
 	for accused := 1; accused < len(r.View.Voters); accused++ {
 		if r.doubtAbout(accused, set, r.table).Text == "" {
 			continue
@@ -28,7 +28,7 @@ func (r *Result) checkTable() {
 		if excess.isAboveZero() || excess.mean > 0 && hasMajority {
 			r.tableDoubt = team.TableRefuted
 			r.table = nil
-			r.Means = nil
+			r.Centroids = nil
 			return
 		}
 		if excess.rows == 0 && hasMajority {

@@ -18,7 +18,7 @@ func hasLeak(m *team.Member) bool {
 }
 
 // failsOwnCheck reports whether a member's notebook has found a fault that only new rows can clear.
-func failsOwnCheck(m *team.Member) bool { return hasLeak(m) || m.IsUnfit() }
+func failsOwnCheck(m *team.Member) bool { return hasLeak(m) || m.FailsSelfCheck() }
 
 // passedLeakCheck reports whether a member's notebook cross-validated on data that this node also has, and found no
 // leakage. Its out-of-fold predictions then count, however good they are. A trusted notebook needs no check.
@@ -94,7 +94,7 @@ func (r *Result) KeepWeights(earlier map[identity.ID]float64) map[identity.ID]fl
 	kept := map[identity.ID]float64{}
 	maps.Copy(kept, earlier)
 	for _, m := range r.View.Voters {
-		if now := r.Learned.Of[m.ID]; m.CanVote() && !m.IsFitting() && weight.IsNegligible(now) != weight.IsNegligible(earlier[m.ID]) {
+		if now := r.Learned.Of[m.ID]; m.CanVote() && !m.IsCrossValidating() && weight.IsNegligible(now) != weight.IsNegligible(earlier[m.ID]) {
 			kept[m.ID] = now
 		}
 	}

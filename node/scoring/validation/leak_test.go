@@ -51,7 +51,7 @@ func TestOnlyConfirmedLeakageRemovesRankAndWeight(t *testing.T) {
 	} {
 		e := newClass(1, builtIn("ana", 0.8), c.bo).evidence(c.labelled)
 		e.HasCells = map[identity.ID]bool{"bo": c.hasCells}
-		board := validation.Run(e).Scoreboard("", api.ForAnyone)
+		board := validation.Run(e).Leaderboard("", api.ForAnyone)
 		if bo := board.Members[1]; !hasFinding(board, c.code) || bo.Rank > 0 != c.ranked || bo.Counts < c.least || bo.Counts > c.most {
 			t.Errorf("%s: bo has rank %d, and counts %v\n%v", c.name, bo.Rank, bo.Counts, board.Findings)
 		}
@@ -62,7 +62,7 @@ func TestLeakyMemberEarnsWeightFromTestFile(t *testing.T) {
 	for right, want := range map[float64]float64{0.55: 0, 0.97: 1} {
 		c := newClass(1, builtIn("ana", 0.8), leaky("bo", right, team.LeakColumn))
 		e := c.evidence(0)
-		e.FileResults = validation.Run(e).NewBoard("", "").AddFile(c.rows(400, false))
+		e.FileResults = validation.Run(e).NewLeaderboardBuilder("", "").AddFile(c.rows(400, false))
 		if bo := scores(validation.Run(e))[1]; bo.Rank > 0 || math.Abs(bo.Counts-want) > 0.2 || !strings.Contains(bo.Note, "weight comes from new rows") {
 			t.Errorf("bo is right in %v of the file: %+v", right, bo)
 		}
@@ -92,14 +92,14 @@ func TestScoreboardShowsWeightsWithoutSelfWeight(t *testing.T) {
 	if ana.Counts < 0.8 || ana.CountsAnyone == nil || *ana.CountsAnyone != 0.5 {
 		t.Errorf("%+v", ana)
 	}
-	if ana := validation.Run(e).Scoreboard("", api.ForAnyone).Members[0]; ana.Counts != 0.5 || ana.CountsAnyone != nil {
+	if ana := validation.Run(e).Leaderboard("", api.ForAnyone).Members[0]; ana.Counts != 0.5 || ana.CountsAnyone != nil {
 		t.Errorf("for anyone: %+v", ana)
 	}
 }
 
 func TestScoreboardReportsTimeBasedSplitAccuracy(t *testing.T) {
 	ana := builtIn("ana", 0.9).with(func(c *team.Card) { c.Later = &ml.Later{Column: "day", Accuracy: 0.7} })
-	notes := fmt.Sprint(validation.Run(newClass(1, ana).evidence(0)).Scoreboard("", "").Notes)
+	notes := fmt.Sprint(validation.Run(newClass(1, ana).evidence(0)).Leaderboard("", "").Notes)
 	if want := "In a time-based split on day, ana has an accuracy of 70%"; !strings.Contains(notes, want) {
 		t.Errorf("got %s", notes)
 	}

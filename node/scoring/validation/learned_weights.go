@@ -27,15 +27,15 @@ func (e *Evidence) labelled() []Row {
 			test[k].Votes[j] = NoVote
 		}
 	}
-	return slices.Concat(test, e.Taught, e.Labelled)
+	return slices.Concat(test, e.PeerLabelled, e.Labelled)
 }
 
 // withTwoDigits rounds voting weights that were fitted on a hidden test. Every ensemble prediction shows the weights, and their
 // full precision would reveal individual targets of the test.
 func withTwoDigits(t team.LearnedWeights) team.LearnedWeights {
-	t.Power, t.Margin = ml.Digits(t.Power, 2), ml.Digits(t.Margin, 2)
+	t.Power, t.Margin = ml.RoundSignificant(t.Power, 2), ml.RoundSignificant(t.Margin, 2)
 	for id, learned := range t.Of {
-		t.Of[id] = ml.Digits(learned, 2)
+		t.Of[id] = ml.RoundSignificant(learned, 2)
 	}
 	return t
 }
@@ -51,11 +51,11 @@ func (r *Result) learn() team.LearnedWeights {
 	}
 	learned.Power = whole.FitPower(len(v.Labels), v.Formula().Skew)
 	if v.Self.Number != nil && len(whole) >= weight.MinRows {
-		learned.Margin = ml.ErrorBound(whole.Scores(whole.Answers(weight.Formula{})))
+		learned.Margin = ml.ErrorBound(whole.Scores(whole.EnsemblePredictions(weight.Formula{})))
 	}
 	best := 0
 	for j, m := range v.Voters {
-		if learned.Effective(m, compare.Doubt{}) > learned.Effective(v.Voters[best], compare.Doubt{}) {
+		if learned.Effective(m, compare.Mismatch{}) > learned.Effective(v.Voters[best], compare.Mismatch{}) {
 			best = j
 		}
 		if s := r.credibility[j]; s == suspectedLeak || s == refuted {
@@ -71,7 +71,7 @@ func (r *Result) learn() team.LearnedWeights {
 
 func (r *Result) allShareTable() bool {
 	for j, m := range r.View.Voters {
-		if m.CanVote() && !failsOwnCheck(m) && !r.credibility[j].origin(OnTable(m)).Allows(vote.LowerWeight) {
+		if m.CanVote() && !failsOwnCheck(m) && !r.credibility[j].origin(OriginOnTrainingRows(m)).Allows(vote.LowerWeight) {
 			return false
 		}
 	}
@@ -169,7 +169,7 @@ func (r *Result) reason(best int, leads bool) api.EvaluationFinding {
 	kind := finding.MostTrusted
 	switch {
 	case len(all) == 0:
-		return finding.Untaught.With("labelled", r.LabelledCount, "taught", len(r.Taught) > 0)
+		return finding.Untaught.With("labelled", r.LabelledCount, "taught", len(r.PeerLabelled) > 0)
 	case r.View.Self.Number == nil && !slices.ContainsFunc(scores, isRight):
 		kind = finding.NobodyRight
 	case !leads:
@@ -180,7 +180,7 @@ func (r *Result) reason(best int, leads bool) api.EvaluationFinding {
 		kind = finding.ByHelp
 	}
 	name := r.View.Voters[best].Name
-	return kind.With("member", name, "rows", len(all), "shared", shared != nil, "taught", len(r.Taught) > 0)
+	return kind.With("member", name, "rows", len(all), "shared", shared != nil, "taught", len(r.PeerLabelled) > 0)
 }
 
 func (r *Result) scores(set weight.ValidationSet) (scores []api.MemberWeight) {

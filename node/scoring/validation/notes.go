@@ -18,7 +18,7 @@ import (
 
 // missingFeatures lists the features of m's model that were missing when it predicted this node's table or labelled rows.
 // For a test file, package consensus reports them.
-func (b *Board) missingFeatures(m *team.Member, about finding.Kind) string {
+func (b *LeaderboardBuilder) missingFeatures(m *team.Member, about finding.Kind) string {
 	if !m.CanVote() || m.LentInUse.IsPredictions() { // stored predictions need no features
 		return ""
 	}
@@ -44,14 +44,14 @@ func (b *Board) missingFeatures(m *team.Member, about finding.Kind) string {
 }
 
 // mutedNote names the muted members, with the same advice as the notes on predictions and weights.
-func (b *Board) mutedNote() string {
+func (b *LeaderboardBuilder) mutedNote() string {
 	v := *b.View
 	v.Learned = b.Learned // the view is older than this validation
 	return v.MutedWarning(v.Voters...).ForOwner()
 }
 
 // tableNotes says why the figures of held-out rows may not hold for new ones.
-func (b *Board) tableNotes(scores []api.Score) (notes []api.EvaluationFinding) {
+func (b *LeaderboardBuilder) tableNotes(scores []api.Score) (notes []api.EvaluationFinding) {
 	var later *ml.Later // score in a time-based split (train on old rows, test on new), of the best member that has one
 	name, rank := "", math.MaxInt
 	for j, m := range b.View.Voters {
@@ -73,7 +73,7 @@ func (b *Board) tableNotes(scores []api.Score) (notes []api.EvaluationFinding) {
 
 // noteOn returns the remark to show beside a voter's score, if any, such as why it has no rank. It also sets s.Origin and
 // s.Trained.
-func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding.Kind, values []any) {
+func (b *LeaderboardBuilder) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding.Kind, values []any) {
 	m, counts := b.View.Voters[voter], b.origins[voter]
 	// Find the voter's most common vote.Origin: among its scored votes if it has a rank, otherwise among its unscored ones.
 	origin, maxCount := vote.NewRow, 0
@@ -88,7 +88,7 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 	switch {
 	case !m.CanVote():
 		return finding.Offline, nil
-	case m.IsFitting() && s.Rank == 0:
+	case m.IsCrossValidating() && s.Rank == 0:
 		return finding.Fitting, nil
 	case hasLeak(m) && s.Rank == 0:
 		// A silenced vote has almost no weight. Weights are relative, so nobody is silenced if all voters have leakage.
@@ -112,9 +112,9 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 		return notesOn[origin], nil
 	case !m.Online && !onTable && len(b.Test) > 0 && b.Test[0].Votes[voter].Abstain == NoVote.Abstain:
 		return finding.MissedTest, nil
-	case OnTable(m) == vote.OtherRows && onTable && !m.HasLentModel():
-		return finding.NotAsked, []any{"answers", m.Lent.IsPredictions(), "swapped", b.Own.Doubts[m.ID].Swapped}
-	case OnTable(m) == vote.InSample && !b.hasRows:
+	case OriginOnTrainingRows(m) == vote.OtherRows && onTable && !m.HasLentModel():
+		return finding.NotAsked, []any{"answers", m.Lent.IsPredictions(), "swapped", b.Own.Mismatches[m.ID].Swapped}
+	case OriginOnTrainingRows(m) == vote.InSample && !b.hasRows:
 		return finding.Untestable, nil
 	}
 	return finding.NoAnswer, nil
@@ -123,5 +123,5 @@ func (b *Board) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding
 var notesOn = map[vote.Origin]finding.Kind{
 	vote.SharedRow: finding.OtherRows, vote.OtherRows: finding.OtherRows,
 	vote.InSample: finding.Untestable, vote.Unchecked: finding.UnknownRows,
-	vote.KnowsPart: finding.KnowsPart, vote.SuspectedLeak: finding.SuspectedLeak, vote.Refuted: finding.Refuted,
+	vote.PartlyTrained: finding.KnowsPart, vote.SuspectedLeak: finding.SuspectedLeak, vote.Refuted: finding.Refuted,
 }

@@ -5,15 +5,15 @@ import (
 	"caucus/node/vote"
 )
 
-// OnTable says whether m's votes on this node's training rows are fair evidence: m may have trained on them, held them out,
+// OriginOnTrainingRows says whether m's votes on this node's training rows are fair evidence: m may have trained on them, held them out,
 // or never seen them. It judges only by the two model cards.
-func OnTable(m *team.Member) vote.Origin {
+func OriginOnTrainingRows(m *team.Member) vote.Origin {
 	switch {
 	case m.HasOurFolds():
 		return heldOutBy(m)
-	case m.Match >= team.SameOrder && m.IsFitting():
+	case m.Match >= team.SameOrder && m.IsCrossValidating():
 		return vote.StandIn
-	case m.Match >= team.SameGroups:
+	case m.Match >= team.SameCentroids:
 		return vote.InSample
 	case m.Match == team.OtherColumns:
 		return vote.OtherColumns
@@ -42,23 +42,23 @@ func OriginOf(m *team.Member, claimed vote.Origin, isOwnRow bool) vote.Origin {
 		return vote.SharedRow
 	case !isOwnRow || claimed != vote.NewRow && m.Match == team.OtherTable:
 		return claimed
-	case m.Match >= team.SameGroups:
+	case m.Match >= team.SameCentroids:
 		return vote.InSample
 	}
-	return OnTable(m)
+	return OriginOnTrainingRows(m)
 }
 
-// NeedsMeans returns the voters whose votes on this node's training rows are unavailable or unusable. They must predict the
+// NeedsCentroids returns the voters whose votes on this node's training rows are unavailable or unusable. They must predict the
 // mean of each row's cluster instead, or their effect on this node's predictions would be unknown. Voters that fail
 // their own check are left out: lowerLeaks mutes them.
-func (e *Evidence) NeedsMeans() map[*team.Member]bool {
+func (e *Evidence) NeedsCentroids() map[*team.Member]bool {
 	needs, credibility := map[*team.Member]bool{}, e.review(nil)
 	for j, m := range e.View.Voters {
 		if j == 0 || !m.CanVote() || failsOwnCheck(m) {
 			continue
 		}
-		origin := credibility[j].origin(OnTable(m))
-		if !origin.Allows(vote.Answer) || origin == vote.OtherRows && !m.HasLentModel() {
+		origin := credibility[j].origin(OriginOnTrainingRows(m))
+		if !origin.Allows(vote.JoinEnsemble) || origin == vote.OtherRows && !m.HasLentModel() {
 			needs[m] = true
 		}
 	}

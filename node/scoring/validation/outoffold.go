@@ -23,7 +23,7 @@ func (r *Result) foldFactors() (factors [folds][]weight.Factors) {
 			from.table = nil
 			from.copyOf = from.findCopies()
 		}
-		for _, rows := range []*[]Row{&from.table, &from.Means, &from.Labelled, &from.Taught, &from.Test} {
+		for _, rows := range []*[]Row{&from.table, &from.Centroids, &from.Labelled, &from.PeerLabelled, &from.Test} {
 			*rows = slices.DeleteFunc(slices.Clone(*rows), func(row Row) bool { return row.Index%folds == fold })
 		}
 		learned := from.learnWeights(slices.Concat(from.labelled(), from.table))
@@ -42,7 +42,7 @@ func OutOfFold(v *team.View, test []Row) []vote.Ballot {
 	factors, combiner := r.foldFactors(), r.newCombiner(api.Auto, api.ForAnyone)
 	answers := slices.Repeat([]vote.Ballot{NoVote}, len(test))
 	for i, row := range test {
-		if joint := combiner.Count(r.votes(vote.Rank, row, api.Auto, factors[row.Index%folds])); joint.Label >= 0 {
+		if joint := combiner.Combine(r.votes(vote.Rank, row, api.Auto, factors[row.Index%folds])); joint.Label >= 0 {
 			answers[i] = vote.Ballot{Label: joint.Label, Number: joint.Number}
 		}
 	}

@@ -26,7 +26,7 @@ func TestHowOftenNewRowsSettleItWrongly(t *testing.T) {
 	} {
 		count := 0
 		for seed := range uint64(teams) {
-			if e := newClass(seed, builtIn("ana", 0.8), c.bo).evidence(c.labelled); len(e.NeedsMeans()) == 0 {
+			if e := newClass(seed, builtIn("ana", 0.8), c.bo).evidence(c.labelled); len(e.NeedsCentroids()) == 0 {
 				count++
 			}
 		}

@@ -218,7 +218,7 @@ func (e *Evidence) NeedsBaseline(file []Row) bool {
 		if _, ok := cardLoss(e.View.Voters[j]); c.isSuspected && !ok {
 			return true
 		}
-		if m := e.View.Voters[j]; j > 0 && m.CanVote() && !m.IsTrusted && OnTable(m) == vote.Reported {
+		if m := e.View.Voters[j]; j > 0 && m.CanVote() && !m.IsTrusted && OriginOnTrainingRows(m) == vote.Reported {
 			return true
 		}
 	}

@@ -17,11 +17,11 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// A Board accumulates rows into a leaderboard.
-type Board struct {
+// A LeaderboardBuilder accumulates rows into a leaderboard.
+type LeaderboardBuilder struct {
 	Result
 	combiner weight.Combiner
-	sums     *metrics.Board
+	sums     *metrics.Accumulator
 	shares   []float64             // each voter's share of the total vote weight, over all rows
 	anyone   []float64             // like shares, but without the extra weight of this node's own vote
 	origins  []map[vote.Origin]int // for each voter, how many votes were on new rows, out of fold, on training rows, etc.
@@ -31,12 +31,12 @@ type Board struct {
 	hasRows  bool                  // some row was added, even if nobody voted on it
 }
 
-// NewBoard returns an empty leaderboard. An empty method or audience (--for) selects the default.
-func (r *Result) NewBoard(method, audience string) *Board {
+// NewLeaderboardBuilder returns an empty leaderboard. An empty method or audience (--for) selects the default.
+func (r *Result) NewLeaderboardBuilder(method, audience string) *LeaderboardBuilder {
 	c := r.newCombiner(method, audience)
-	b, ensembles := &Board{Result: *r, combiner: c}, metrics.Ensembles{Joint: c.Count}
+	b, ensembles := &LeaderboardBuilder{Result: *r, combiner: c}, metrics.Ensembles{Joint: c.Combine}
 	if c.Method == api.Auto && c.SelfWeight > 0 {
-		ensembles.Anyone, ensembles.Personal = r.newCombiner(method, api.ForAnyone).Count, r.newCombiner(method, api.ForMe).Count
+		ensembles.Anyone, ensembles.Personal = r.newCombiner(method, api.ForAnyone).Combine, r.newCombiner(method, api.ForMe).Combine
 	}
 	var names []string
 	for _, m := range r.View.Voters {
@@ -49,7 +49,7 @@ func (r *Result) NewBoard(method, audience string) *Board {
 	return b
 }
 
-func (b *Board) add(row Row, factors []weight.Factors) {
+func (b *LeaderboardBuilder) add(row Row, factors []weight.Factors) {
 	for j, v := range row.Votes {
 		if origin := b.credibility[j].origin(v.Origin); v.Abstain == "" || origin.MayBeTrainingRow() {
 			b.origins[j][origin]++
@@ -63,9 +63,9 @@ func (b *Board) add(row Row, factors []weight.Factors) {
 	}
 	add := b.sums.Add
 	if row.Case != 0 && row.Case == b.lastCase {
-		add = b.sums.AddToCase
+		add = b.sums.AddDependent
 	}
-	add(row.Answer, b.votes(vote.Rank, row, b.combiner.Method, factors))
+	add(row.Target, b.votes(vote.Rank, row, b.combiner.Method, factors))
 	b.lastCase = row.Case
 	b.hasRows = true
 }
@@ -78,7 +78,7 @@ func sortedByCase(rows []Row) []Row {
 // comparable returns the rows on which members can be compared fairly. For each member, it drops the rows that the member
 // was trained on and has no out-of-fold vote for. If too few would be left, those rows stay, and only that member is not
 // scored on them.
-func (b *Board) comparable(rows []Row) []Row {
+func (b *LeaderboardBuilder) comparable(rows []Row) []Row {
 	const enoughRows = 300  // enough to detect a difference of 5 percentage points
 	const enoughShare = 0.7 // allows for natural duplicates: 23 % of new rows in the red wine data equal old ones
 	for j := range b.View.Voters {
@@ -86,7 +86,7 @@ func (b *Board) comparable(rows []Row) []Row {
 			o := b.credibility[j].origin(row.Votes[j].Origin)
 			return o.MayBeTrainingRow() && !o.Allows(vote.Rank)
 		})
-		isLargeTable := j == 0 && b.credibility[0].origin(OnTable(b.View.Self)).Allows(vote.Rank) && len(rest) > 0
+		isLargeTable := j == 0 && b.credibility[0].origin(OriginOnTrainingRows(b.View.Self)).Allows(vote.Rank) && len(rest) > 0
 		if isLargeTable || len(rest) >= enoughRows || float64(len(rest)) >= enoughShare*float64(len(rows)) {
 			rows = rest
 		}
@@ -94,9 +94,9 @@ func (b *Board) comparable(rows []Row) []Row {
 	return rows
 }
 
-// Scoreboard scores the members on the hidden test if this node has one, and otherwise on its table and labelled rows. The
+// Leaderboard scores the members on the hidden test if this node has one, and otherwise on its table and labelled rows. The
 // ensemble prediction is cross-validated: each of five folds uses the vote weights fitted on the other four.
-func (r *Result) Scoreboard(method, audience string, notes ...api.EvaluationFinding) *api.Evaluation {
+func (r *Result) Leaderboard(method, audience string, notes ...api.EvaluationFinding) *api.Evaluation {
 	rows, about := r.scoredRows()
 	onTable := about == finding.OnTable || about == finding.OnBoth
 	if r.TableRows == 0 && len(rows) == 0 {
@@ -109,7 +109,7 @@ func (r *Result) Scoreboard(method, audience string, notes ...api.EvaluationFind
 	if replaced := len(r.Table) - len(r.table); replaced > 0 && about == finding.OnBoth {
 		notes = append(notes, finding.ReplacedRows.With("rows", replaced))
 	}
-	b := r.NewBoard(method, audience)
+	b := r.NewLeaderboardBuilder(method, audience)
 	factors := r.foldFactors()
 	for _, row := range sortedByCase(b.comparable(rows)) {
 		b.add(row, factors[row.Index%folds])
@@ -122,7 +122,7 @@ func (r *Result) Scoreboard(method, audience string, notes ...api.EvaluationFind
 	return b.finish(about, r.TableRows, onTable, byCopy, notes)
 }
 
-// scoredRows returns the rows for Scoreboard, and the finding that names them. Labelled rows join the table only if
+// scoredRows returns the rows for Leaderboard, and the finding that names them. Labelled rows join the table only if
 // they add no member: the ensemble's score would seem to include it, although most rows lack its vote.
 func (r *Result) scoredRows() ([]Row, finding.Kind) {
 	rows, onlyLabelled := r.rankingRows()
@@ -142,7 +142,7 @@ func (r *Result) scoredRows() ([]Row, finding.Kind) {
 
 // AddFile scores rows of a test file, using the vote weights learnt so far. It returns a FileResult for each member whose
 // score on this node's table the file confirms or refutes, and for each member with leakage whose learned weight it could measure.
-func (b *Board) AddFile(rows []Row) map[identity.ID]FileResult {
+func (b *LeaderboardBuilder) AddFile(rows []Row) map[identity.ID]FileResult {
 	old, factors, anyone := b.credibility, b.factors(b.Learned), b.combiner
 	anyone.For = api.ForAnyone
 	b.credibility = b.review(rows)
@@ -164,7 +164,7 @@ func (b *Board) AddFile(rows []Row) map[identity.ID]FileResult {
 
 // OfFile returns the leaderboard after the calls of AddFile. Its arguments are the test file's number of rows, and whether
 // the rows stayed on this machine (--here).
-func (b *Board) OfFile(rows int, here bool, notes ...api.EvaluationFinding) *api.Evaluation {
+func (b *LeaderboardBuilder) OfFile(rows int, here bool, notes ...api.EvaluationFinding) *api.Evaluation {
 	b.shares, b.anyone = normalized(b.shares), normalized(b.anyone)
 	return b.finish(finding.OnFile, rows, false, func(m *team.Member) bool { return m.Lent != nil && (here || !m.Online) }, notes)
 }
@@ -172,7 +172,7 @@ func (b *Board) OfFile(rows int, here bool, notes ...api.EvaluationFinding) *api
 // finish builds the evaluation: scores, notes, and members sorted by name. The argument about is the message that says
 // which rows were scored, out of totalRows. onTable is true for rows of this node's table, which were not sent to members.
 // byCopy reports whether a local copy of a member's model voted in its place.
-func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy func(*team.Member) bool, notes []api.EvaluationFinding) *api.Evaluation {
+func (b *LeaderboardBuilder) finish(about finding.Kind, totalRows int, onTable bool, byCopy func(*team.Member) bool, notes []api.EvaluationFinding) *api.Evaluation {
 	e, v := b.sums.Evaluation(), b.View
 	b.addCounts(e.Members)
 	notes = slices.Concat(metrics.Rare(e, 0), notes)
@@ -247,7 +247,7 @@ func (b *Board) finish(about finding.Kind, totalRows int, onTable bool, byCopy f
 
 // addCounts sets Score.Counts, each voter's share of the vote weight. It also sets CountsAnyone, the share when this node's
 // own vote gets no extra weight, if that makes a difference.
-func (b *Board) addCounts(scores []api.Score) {
+func (b *LeaderboardBuilder) addCounts(scores []api.Score) {
 	const shown = 0.02 // a smaller difference is not worth a column
 	differs := b.shares != nil && b.anyone != nil && floats.Distance(b.shares, b.anyone, math.Inf(1)) >= shown
 	for j, share := range b.shares {

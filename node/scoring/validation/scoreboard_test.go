@@ -23,7 +23,7 @@ func TestAFewLabelledRowsDoNotScoreTheEnsemble(t *testing.T) {
 			withoutVotes(e.Table, 1)
 			r := validation.Run(e)
 			scored := 0
-			if board := r.Scoreboard("", ""); board.HasTeam() {
+			if board := r.Leaderboard("", ""); board.HasTeam() {
 				scored = board.Joint.Counted
 			}
 			if scored != want || r.Own.Worth.Rows != want {
@@ -39,7 +39,7 @@ func TestAFileSaysWhoseVotesAreMissing(t *testing.T) {
 	rows := c.rows(50, false)
 	withoutVotes(rows[1:], 1)
 	withoutVotes(rows, 2)
-	board := validation.Run(validation.Evidence{View: c.view}).NewBoard("", "")
+	board := validation.Run(validation.Evidence{View: c.view}).NewLeaderboardBuilder("", "")
 	board.AddFile(rows)
 	e := board.OfFile(len(rows), false)
 	if !slices.Contains(e.Notes, "the ensemble's score includes bo on only 1 of its 50 rows") {

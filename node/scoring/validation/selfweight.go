@@ -19,7 +19,7 @@ import (
 // two probably agree on new rows. Rows that still have no vote of this node are dropped.
 func (r *Result) withStandIns(rows []Row) (complete []Row) {
 	for _, row := range rows {
-		own, hasOwn := row.Votes[0], r.isUsable(vote.Answer, row, 0)
+		own, hasOwn := row.Votes[0], r.isUsable(vote.JoinEnsemble, row, 0)
 		if !hasOwn {
 			own, hasOwn = r.Baseline[row.TableRow]
 		}
@@ -28,7 +28,7 @@ func (r *Result) withStandIns(rows []Row) (complete []Row) {
 		}
 		row.Votes, own.Origin = slices.Clone(row.Votes), vote.StandIn
 		for j, m := range r.View.Voters {
-			if row.TableRow >= 0 && m.CanVote() && m.Match >= team.SameGroups && !r.isUsable(vote.Answer, row, j) {
+			if row.TableRow >= 0 && m.CanVote() && m.Match >= team.SameCentroids && !r.isUsable(vote.JoinEnsemble, row, j) {
 				row.Votes[j], row.Votes[j].PoolID = own, m.PoolID
 			}
 		}
@@ -68,7 +68,7 @@ func (r *Result) measure() team.OwnValidation {
 	switch {
 	case len(all) >= weight.MinRows:
 	case r.TableRows == 0:
-		return notMeasured(finding.NoTable.With("own", len(r.Labelled), "taught", len(r.Taught) > 0))
+		return notMeasured(finding.NoTable.With("own", len(r.Labelled), "taught", len(r.PeerLabelled) > 0))
 	case r.Problem != nil:
 		return notMeasured(finding.Problem.With("problem", r.Problem.Error()))
 	case r.Table == nil: // this evaluation collected no votes on the training table
@@ -76,7 +76,7 @@ func (r *Result) measure() team.OwnValidation {
 	case len(all) < weight.MinRows/2:
 		return notMeasured(finding.FewRows.With())
 	}
-	doubts := r.findDoubts(r.validationSet(vote.Answer, all, 1, r.equalFactors()))
+	doubts := r.findDoubts(r.validationSet(vote.JoinEnsemble, all, 1, r.equalFactors()))
 	from := r.withoutNeedlessMeans(doubts)
 	own := from.measureOwnRows(from.ownRows(), doubts)
 	if own.State != api.Measured || r.Failed && own.SelfWeight < v.OwnValidation.SelfWeight {
@@ -89,7 +89,7 @@ func (r *Result) measure() team.OwnValidation {
 // reuses the previous comparison if the cause is temporary, such as offline teammates. Otherwise it records the cause.
 func (r *Result) keepLastResult(own team.OwnValidation) team.OwnValidation {
 	v := r.View
-	if v.OwnValidation.State == api.Measured && (v.AllTeammatesAway() || r.Failed || v.Self.IsFitting()) {
+	if v.OwnValidation.State == api.Measured && (v.AllTeammatesAway() || r.Failed || v.Self.IsCrossValidating()) {
 		own.Worth, own.Fading = v.OwnValidation.Worth, v.OwnValidation.Fading
 		return own
 	}
@@ -98,17 +98,17 @@ func (r *Result) keepLastResult(own team.OwnValidation) team.OwnValidation {
 }
 
 // isStopped reports whether a voter has no part in the predictions for this node's rows.
-func (r *Result) isStopped(m *team.Member, doubts map[identity.ID]compare.Doubt) bool {
-	isSwappedByOthers := m.Doubt.Swapped && r.View.OwnValidation.Doubts[m.ID].Text == ""
+func (r *Result) isStopped(m *team.Member, doubts map[identity.ID]compare.Mismatch) bool {
+	isSwappedByOthers := m.Mismatch.Swapped && r.View.OwnValidation.Mismatches[m.ID].Text == ""
 	return isSwappedByOthers || doubts[m.ID].Swapped || doubts[m.ID].OtherCodes || r.Learned.FailsAudit(m)
 }
 
 // withoutNeedlessMeans returns r without its centroids if only stopped voters needed them, since real rows show more.
-func (r *Result) withoutNeedlessMeans(doubts map[identity.ID]compare.Doubt) *Result {
+func (r *Result) withoutNeedlessMeans(doubts map[identity.ID]compare.Mismatch) *Result {
 	onTable := *r
-	onTable.Means = nil
+	onTable.Centroids = nil
 	for j, m := range r.View.Voters {
-		needsMeans := j > 0 && r.anyUsable(vote.Answer, r.Means, j) && !r.anyUsable(vote.Answer, r.table, j)
+		needsMeans := j > 0 && r.anyUsable(vote.JoinEnsemble, r.Centroids, j) && !r.anyUsable(vote.JoinEnsemble, r.table, j)
 		if needsMeans && !r.isStopped(m, doubts) {
 			return r
 		}
@@ -122,38 +122,40 @@ func (r *Result) withoutNeedlessMeans(doubts map[identity.ID]compare.Doubt) *Res
 // measureOwnRows evaluates the team on this node's rows. It computes the extra weight of this node's own vote, the
 // prediction interval, and whether the team beats this node alone. The result's State is api.Measured if a teammate
 // took part.
-func (r *Result) measureOwnRows(all []Row, doubts map[identity.ID]compare.Doubt) (own team.OwnValidation) {
-	v, unweighed := r.View, r.validationSet(vote.Answer, all, 1, r.equalFactors())
-	own.Doubts = doubts
+func (r *Result) measureOwnRows(all []Row, doubts map[identity.ID]compare.Mismatch) (own team.OwnValidation) {
+	v, unweighed := r.View, r.validationSet(vote.JoinEnsemble, all, 1, r.equalFactors())
+	own.Mismatches = doubts
 	factors := r.equalFactors()
 	// Find out which sorts of teammates voted. stacked is true if a teammate's weight is fitted on this node's training
 	// table. apart is true if a teammate's weight cannot be fitted there; only then does this node's vote get a self weight.
 	var stacked, apart, otherTable bool
 	for j, m := range v.Voters {
 		stopped := r.isStopped(m, doubts)
-		factors[j].Learned = r.Learned.Effective(m, compare.Doubt{Swapped: stopped})
+		factors[j].Learned = r.Learned.Effective(m, compare.Mismatch{Swapped: stopped})
 		factors[j].Fixed = m.Fixed
-		hasVoted := func(row Row) bool { return r.isUsable(vote.Answer, row, j) && row.Votes[j].Origin != vote.StandIn }
+		hasVoted := func(row Row) bool {
+			return r.isUsable(vote.JoinEnsemble, row, j) && row.Votes[j].Origin != vote.StandIn
+		}
 		switch {
 		case j == 0 || stopped || !slices.ContainsFunc(all, hasVoted):
-		case r.credibility[j].origin(OnTable(m)).Allows(vote.LowerWeight):
+		case r.credibility[j].origin(OriginOnTrainingRows(m)).Allows(vote.LowerWeight):
 			stacked = stacked || r.anyUsable(vote.Rank, all, 0)
 		default:
-			apart, otherTable = true, otherTable || m.Match < team.SameGroups
+			apart, otherTable = true, otherTable || m.Match < team.SameCentroids
 		}
 	}
 	f := weight.Formula{Labels: len(v.Labels), Power: r.Learned.Power, Skew: v.Formula().Skew, IsFixed: v.IsFixed()}
 	f.HasStandIn = v.HasStandIn()
 	labelled := r.withStandIns(r.Labelled)
-	figures, onMeans := all, len(r.Means) > 0 // figures: the rows for scores and intervals; cluster means are a last resort
+	figures, onMeans := all, len(r.Centroids) > 0 // figures: the rows for scores and intervals; cluster means are a last resort
 	if len(labelled) >= weight.MinRows {
 		if onMeans || r.countRanked(labelled) > r.countRanked(r.table) {
 			figures = labelled
 		}
 		// Drop the training rows and use only the labelled rows in two cases: the two sets are distributed differently, or the
 		// team beats this node on the labelled rows while the training rows have only votes on cluster means.
-		whole, table := r.validationSet(vote.Answer, labelled, 1, factors), unweighed[:len(all)-len(labelled)]
-		if whole.IsShiftedFrom(table) || onMeans && whole.Compare(whole.Answers(f)) > 0 {
+		whole, table := r.validationSet(vote.JoinEnsemble, labelled, 1, factors), unweighed[:len(all)-len(labelled)]
+		if whole.IsShiftedFrom(table) || onMeans && whole.Compare(whole.EnsemblePredictions(f)) > 0 {
 			all, figures = labelled, labelled
 		}
 		onMeans = false
@@ -167,11 +169,11 @@ func (r *Result) measureOwnRows(all []Row, doubts map[identity.ID]compare.Doubt)
 	hasEvidence := otherTable || !v.HasStandIn()
 	mayFavourSelf := apart && hasEvidence && !v.IsFixed() && !weight.IsNegligible(r.Learned.Fitted(v.Self.ID))
 	if mayFavourSelf && (len(all) >= weight.MinRows || v.Self.Number != nil) {
-		f.SelfWeight, own.Fading = r.fitSelfWeight(r.validationSet(vote.Answer, all, 1, factors), f, onMeans)
+		f.SelfWeight, own.Fading = r.fitSelfWeight(r.validationSet(vote.JoinEnsemble, all, 1, factors), f, onMeans)
 	}
-	set := r.validationSet(vote.Answer, figures, 1, factors)
-	anyone := set.Answers(f)
-	personal := set.PersonalAnswers(f, anyone)
+	set := r.validationSet(vote.JoinEnsemble, figures, 1, factors)
+	anyone := set.EnsemblePredictions(f)
+	personal := set.PersonalPredictions(f, anyone)
 	if apart || stacked {
 		own.Worth = r.worth(set, f.SelfWeight, anyone, personal, onMeans)
 	}
@@ -187,20 +189,20 @@ func (r *Result) measureOwnRows(all []Row, doubts map[identity.ID]compare.Doubt)
 // fitSelfWeight returns the extra weight of this node's vote, and how it fades on rows unlike this node's. Regression needs
 // more caution than classification, because the error on a single row has no bound.
 func (r *Result) fitSelfWeight(set weight.ValidationSet, f weight.Formula, onMeans bool) (selfWeight float64, fading weight.Fading) {
-	selfWeight = set.FitSelfWeight(set.Answers(f))
+	selfWeight = set.FitSelfWeight(set.EnsemblePredictions(f))
 	if r.View.Self.Number == nil {
 		return selfWeight, fading
 	}
 	if onMeans {
 		selfWeight, fading.ShiftShare = set.RaiseForShift(selfWeight)
 	}
-	fading.OutlierDensity = r.validationSet(vote.Answer, r.table, 0, r.equalFactors()).OutlierDensity()
+	fading.OutlierDensity = r.validationSet(vote.JoinEnsemble, r.table, 0, r.equalFactors()).OutlierDensity()
 	return selfWeight, fading
 }
 
 // findDoubts finds teammates whose predictions seem to mean something different from this node's, as with swapped labels.
 // For a teammate that did not answer, the previous finding is kept.
-func (r *Result) findDoubts(set weight.ValidationSet) map[identity.ID]compare.Doubt {
+func (r *Result) findDoubts(set weight.ValidationSet) map[identity.ID]compare.Mismatch {
 	v := r.View
 	doubts, known := r.fileDoubts(), [][]int{v.Self.LabelIndexes}
 	scored, _ := r.rankingRows()
@@ -208,7 +210,7 @@ func (r *Result) findDoubts(set weight.ValidationSet) map[identity.ID]compare.Do
 		known = append(known, m.LabelIndexes)
 		doubt := r.doubtAbout(j+1, set, scored)
 		hasVoted := slices.ContainsFunc(set, func(row weight.Row) bool { return row.Votes[j+1].Abstain == "" })
-		if previous := v.OwnValidation.Doubts[m.ID]; !hasVoted && !previous.FromFile {
+		if previous := v.OwnValidation.Mismatches[m.ID]; !hasVoted && !previous.FromFile {
 			doubt = previous
 		}
 		if doubt.Swapped && r.tableDoubt == team.TableDisputed { // the swap may be in this node's table
@@ -218,7 +220,7 @@ func (r *Result) findDoubts(set weight.ValidationSet) map[identity.ID]compare.Do
 			doubts[m.ID] = doubt
 		}
 	}
-	voters, doubt := compare.Codes(set, v.Labels, known)
+	voters, doubt := compare.FindRecodedClasses(set, v.Labels, known)
 	for _, j := range voters {
 		doubts[v.Voters[j].ID] = doubt
 	}
@@ -231,13 +233,13 @@ func (r *Result) findDoubts(set weight.ValidationSet) map[identity.ID]compare.Do
 }
 
 // doubtAbout tests a teammate for swapped classes or another unit. scored has the rows for the test by AUC.
-func (r *Result) doubtAbout(voter int, set weight.ValidationSet, scored []Row) compare.Doubt {
+func (r *Result) doubtAbout(voter int, set weight.ValidationSet, scored []Row) compare.Mismatch {
 	v := r.View
 	if v.Self.Number != nil {
-		return compare.Numbers(set, voter, v.Self.Target)
+		return compare.CheckScale(set, voter, v.Self.Target)
 	}
-	doubt := compare.Labels(set, voter, v.Labels, v.Voters[voter].LabelIndexes)
-	if !doubt.Swapped && (r.isInverted(scored, voter) || r.isInverted(r.Means, voter)) {
+	doubt := compare.CheckSwappedClasses(set, voter, v.Labels, v.Voters[voter].LabelIndexes)
+	if !doubt.Swapped && (r.isInverted(scored, voter) || r.isInverted(r.Centroids, voter)) {
 		return compare.Inverted(v.Labels)
 	}
 	return doubt
@@ -289,16 +291,16 @@ func (r *Result) Credit() (credit map[identity.ID]team.Credit) {
 	}
 	// An external model of this node gets no score: withStandIns may have replaced its votes with those of r.Baseline.
 	fitted := ml.IsBuiltIn(v.Self.Model)
-	table := r.validationSet(vote.Answer, r.withStandIns(r.Table), 1, r.equalFactors())
+	table := r.validationSet(vote.JoinEnsemble, r.withStandIns(r.Table), 1, r.equalFactors())
 	for j, right := range table.Credit(len(v.Voters), len(v.Self.Groups.Rows)) {
 		m := v.Voters[j]
-		if right == nil || m.Lent != nil && m.Lent.Mailed || m.Match >= team.SameGroups && (j > 0 || !fitted) {
+		if right == nil || m.Lent != nil && m.Lent.Mailed || m.Match >= team.SameCentroids && (j > 0 || !fitted) {
 			continue
 		}
 		if credit == nil {
 			credit = map[identity.ID]team.Credit{}
 		}
-		credit[m.ID] = team.Credit{Right: right, Says: r.Own.Doubts[m.ID].Says, Where: r.Own.Doubts[m.ID].Where}
+		credit[m.ID] = team.Credit{Right: right, Says: r.Own.Mismatches[m.ID].Says, Where: r.Own.Mismatches[m.ID].Where}
 	}
 	return credit
 }

@@ -45,7 +45,7 @@ func (r *Result) weights() api.Weights {
 func (r *Result) meanShares(method, audience string) []float64 {
 	rows := r.ownRows()
 	if len(rows) == 0 {
-		rows = r.Taught
+		rows = r.PeerLabelled
 		audience = api.ForAnyone
 	}
 	c := r.newCombiner(method, audience)
@@ -81,7 +81,7 @@ func (r *Result) liveVotes(row Row, method string, factors []weight.Factors) []v
 
 // addShares adds each vote's share of the ensemble prediction to sums.
 func addShares(sums []float64, c weight.Combiner, votes []vote.Ballot) {
-	shares := c.Count(votes).Weights
+	shares := c.Combine(votes).Weights
 	for j, b := range votes {
 		if b.Abstain == "" {
 			sums[j] += shares[0]

@@ -17,7 +17,7 @@ func (r *Result) isInverted(rows []Row, voter int) bool {
 	}
 	var votes []metrics.BinaryVote
 	for _, row := range rows {
-		if b := row.Votes[voter]; r.isUsable(vote.Answer, row, voter) && !b.Origin.MayBeTrainingRow() {
+		if b := row.Votes[voter]; r.isUsable(vote.JoinEnsemble, row, voter) && !b.Origin.MayBeTrainingRow() {
 			votes = append(votes, metrics.BinaryVote{Label: row.Label, Case: row.Case, Probabilities: b.Probabilities})
 		}
 	}
@@ -34,7 +34,7 @@ type FileSwap struct {
 // UpdateSwaps returns a copy of swaps, updated by the test file that b has scored. A teammate is added if its AUC is
 // far below 0.5, and removed if it is above chance. Nothing changes unless this node is above chance, or the file may
 // be the swapped one.
-func (b *Board) UpdateSwaps(swaps map[identity.ID]FileSwap) map[identity.ID]FileSwap {
+func (b *LeaderboardBuilder) UpdateSwaps(swaps map[identity.ID]FileSwap) map[identity.ID]FileSwap {
 	updated := map[identity.ID]FileSwap{}
 	maps.Copy(updated, swaps)
 	if len(b.View.Labels) != 2 {
@@ -58,8 +58,8 @@ func (b *Board) UpdateSwaps(swaps map[identity.ID]FileSwap) map[identity.ID]File
 func isAboveChance(aucRange []float64) bool { return aucRange != nil && aucRange[0] > 0.5 }
 
 // fileDoubts returns a doubt about each teammate whose FileSwap has not expired.
-func (e *Evidence) fileDoubts() map[identity.ID]compare.Doubt {
-	doubts := map[identity.ID]compare.Doubt{}
+func (e *Evidence) fileDoubts() map[identity.ID]compare.Mismatch {
+	doubts := map[identity.ID]compare.Mismatch{}
 	for _, m := range e.View.Voters {
 		swap, found := e.FileSwaps[m.ID]
 		if !found || m.IsTrusted || len(e.View.Labels) != 2 || swap.Digest != m.Digest || m.Online && m.HasRestartedSince(swap.Version) {

@@ -39,7 +39,7 @@ func TestAnAUCFarBelowChanceMeansSwappedLabels(t *testing.T) {
 	} {
 		class := newClass(1, builtIn("ana", 0.8), c.bo)
 		r := validation.Run(validation.Evidence{View: class.view, Table: invert(elsewhere(class.rows(c.rows, true)), 1), TableRows: c.rows})
-		if doubt, note := r.Own.Doubts["bo"], scores(r)[1].Note; doubt.Swapped != c.want || strings.Contains(note, "swapped") != c.want {
+		if doubt, note := r.Own.Mismatches["bo"], scores(r)[1].Note; doubt.Swapped != c.want || strings.Contains(note, "swapped") != c.want {
 			t.Errorf("%s: the doubt is %+v, and the note %q", c.name, doubt, note)
 		}
 	}
@@ -50,10 +50,10 @@ func TestASwapOnATestFileHoldsUntilTheTableChanges(t *testing.T) {
 	c := newClass(1, ana, bo)
 	e := validation.Evidence{View: c.view}
 	isDoubtedAfter := func(file []validation.Row) bool {
-		board := validation.Run(e).NewBoard("", "")
+		board := validation.Run(e).NewLeaderboardBuilder("", "")
 		board.AddFile(file)
 		e.FileSwaps = board.UpdateSwaps(e.FileSwaps)
-		return validation.Run(e).Own.Doubts["bo"].Swapped
+		return validation.Run(e).Own.Mismatches["bo"].Swapped
 	}
 	for _, step := range []struct {
 		name string
@@ -71,7 +71,7 @@ func TestASwapOnATestFileHoldsUntilTheTableChanges(t *testing.T) {
 		}
 	}
 	e.View = newClass(1, ana, bo.with(func(c *team.Card) { c.Digest = "fixed" })).view
-	if doubts := validation.Run(e).Own.Doubts; len(doubts) > 0 {
+	if doubts := validation.Run(e).Own.Mismatches; len(doubts) > 0 {
 		t.Errorf("bo has another table, and the doubts are %v", doubts)
 	}
 }

@@ -39,11 +39,11 @@ import (
 type Evidence struct {
 	View *team.View // the team when the votes were collected
 
-	Table    []Row // rows of this node's table
-	Means    []Row // the rows of Table, each replaced by the centroid of its cluster: see NeedsMeans
-	Labelled []Row // labelled rows that the user gave to this node
-	Taught   []Row // labelled rows of the members named in --labels-from
-	Test     []Row // rows of the hidden test; kept out of Result.Own, whose exact figures could reveal test answers
+	Table        []Row // rows of this node's table
+	Centroids    []Row // the rows of Table, each replaced by the centroid of its cluster: see NeedsCentroids
+	Labelled     []Row // labelled rows that the user gave to this node
+	PeerLabelled []Row // labelled rows of the members named in --labels-from
+	Test         []Row // rows of the hidden test; kept out of Result.Own, whose exact figures could reveal test answers
 
 	Baseline    map[int]vote.Ballot        // out-of-fold votes of a reference model (--model auto), by row: see NeedsBaseline
 	FileResults map[identity.ID]FileResult // results of earlier evaluations on test files, by member
@@ -64,7 +64,7 @@ type Evidence struct {
 // A Row holds a true target and each voter's vote, with its Origin set but not yet its Weight. Voter 0 is this node.
 type Row struct {
 	weight.Row
-	Answer      string    // the true target, in the team's spelling
+	Target      string    // the true target, in the team's spelling
 	Similarity  []float64 // how much the row resembles each voter's training data; see weight.Factors
 	OwnRowScore float64   // resemblance to this node's training rows, 0 to 1; scales the extra weight of this node's vote
 	Foreignness float64   // see weight.Location.Foreignness; 0 for a row that is taken as this node's own
@@ -77,7 +77,7 @@ func NewRow(v *team.View, answer string, votes []vote.Ballot, location weight.Lo
 	row, known := weight.Row{Label: -1, Votes: votes, Density: location.Density}, false
 	if v.Self.Number != nil {
 		row.Number, known = ml.ReadNumber(answer)
-	} else if row.Label = v.LabelOf(answer); row.Label >= 0 {
+	} else if row.Label = v.ClassIndex(answer); row.Label >= 0 {
 		answer, known = v.Labels[row.Label], true
 	}
 	if row.Density == nil {
@@ -86,7 +86,7 @@ func NewRow(v *team.View, answer string, votes []vote.Ballot, location weight.Lo
 	if !known {
 		row.Number = math.NaN()
 	}
-	return Row{Row: row, Answer: answer, Similarity: location.Weights, OwnRowScore: 1, TableRow: -1}
+	return Row{Row: row, Target: answer, Similarity: location.Weights, OwnRowScore: 1, TableRow: -1}
 }
 
 // A Result holds what Run learns from Evidence: how much each member's vote should count, including this node's own.
@@ -110,14 +110,14 @@ type Result struct {
 // node's vote.
 func Run(e Evidence) *Result {
 	r := &Result{Evidence: e, credibility: e.review(nil), copyOf: e.findCopies()}
-	r.table, r.Means = e.notLabelled(e.Table), e.notLabelled(e.Means)
+	r.table, r.Centroids = e.notLabelled(e.Table), e.notLabelled(e.Centroids)
 	r.checkTable()
 	r.verdicts = r.audit()
 	if r.Learned = r.learn(); e.Test != nil {
 		r.Learned = withTwoDigits(r.Learned)
 	}
-	if r.Own = r.measure(); r.Own.Doubts == nil { // without own rows, only test files can raise a doubt
-		r.Own.Doubts = r.fileDoubts()
+	if r.Own = r.measure(); r.Own.Mismatches == nil { // without own rows, only test files can raise a doubt
+		r.Own.Mismatches = r.fileDoubts()
 	}
 	r.Own.TableDoubt = r.tableDoubt
 	r.Weights = r.weights()
@@ -196,7 +196,7 @@ func (r *Result) equalFactors() []weight.Factors {
 // factors returns the multipliers that /consensus would apply to each voter's vote, given these learned weights.
 func (r *Result) factors(learned team.LearnedWeights) (factors []weight.Factors) {
 	for _, m := range r.View.Voters {
-		factors = append(factors, learned.Factors(m, cmp.Or(r.Own.Doubts[m.ID], m.Doubt), r.View.Voters))
+		factors = append(factors, learned.Factors(m, cmp.Or(r.Own.Mismatches[m.ID], m.Mismatch), r.View.Voters))
 	}
 	return factors
 }

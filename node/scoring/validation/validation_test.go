@@ -105,7 +105,7 @@ func (c *class) vote(label int, right, luckOfRow float64) vote.Ballot {
 func (c *class) rows(n int, inTable bool) (rows []validation.Row) {
 	for k := range n {
 		label, luck, ones := c.IntN(2), c.Float64(), slices.Repeat([]float64{1}, len(c.members))
-		row := validation.Row{Row: weight.Row{Label: label, Density: ones, Index: k}, Answer: c.view.Labels[label], Similarity: ones, OwnRowScore: 1, TableRow: -1}
+		row := validation.Row{Row: weight.Row{Label: label, Density: ones, Index: k}, Target: c.view.Labels[label], Similarity: ones, OwnRowScore: 1, TableRow: -1}
 		for j, m := range c.view.Voters {
 			b := c.vote(label, c.members[j].onNew, luck)
 			if inTable {
@@ -137,7 +137,7 @@ func (c *class) evidence(labelled int) validation.Evidence {
 	return e
 }
 
-func scores(r *validation.Result) []api.Score { return r.Scoreboard("", "").Members }
+func scores(r *validation.Result) []api.Score { return r.Leaderboard("", "").Members }
 
 func Example() {
 	c := newClass(1, builtIn("ana", 0.8), reporter("bo", 0.8, 0.85), lender("cy", 0.8, 1))
@@ -193,14 +193,14 @@ func TestVoteOriginDecidesRankAndWeight(t *testing.T) {
 	} {
 		e := newClass(1, ana, c.bo).evidence(c.labelled)
 		r := validation.Run(e)
-		board, code := r.Scoreboard("", ""), ""
+		board, code := r.Leaderboard("", ""), ""
 		for _, f := range board.Findings {
 			if f.Values["member"] == "bo" && f.Text == board.Members[1].Note {
 				code = f.Code
 			}
 		}
 		trust := cmp.Compare(math.Round(5*math.Log(r.Learned.Fitted("bo")/r.Learned.Fitted("ana"))), 0)
-		got := fmt.Sprint(code, board.Members[1].Rank > 0, trust, len(e.NeedsMeans()) > 0, board.HasTeam())
+		got := fmt.Sprint(code, board.Members[1].Rank > 0, trust, len(e.NeedsCentroids()) > 0, board.HasTeam())
 		if want := fmt.Sprint(c.code, c.ranked, c.trust, c.onMeans, c.ranked); got != want {
 			t.Errorf("%s: got %s, want %s", c.name, got, want)
 		}
@@ -245,7 +245,7 @@ func TestOwnNotebookIsAlsoSuspectedOfLeakage(t *testing.T) {
 func TestNewRowsClearLeakageSuspicionUntilModelChanges(t *testing.T) {
 	c := newClass(1, builtIn("ana", 0.8), notebook("bo", 0.97, 0))
 	e := c.evidence(0)
-	board := validation.Run(e).NewBoard("", "")
+	board := validation.Run(e).NewLeaderboardBuilder("", "")
 	e.FileResults = board.AddFile(c.rows(200, false))
 	if onFile, after := board.OfFile(200, false).Members[1], scores(validation.Run(e))[1]; onFile.Rank != 1 || after.Rank != 1 || after.Counted != 600 {
 		t.Errorf("on the file: %+v\nthen on the table: %+v", onFile, after)
@@ -263,21 +263,21 @@ func TestNewRowsClearLeakageSuspicionUntilModelChanges(t *testing.T) {
 
 func TestDuplicateRowsDoNotNarrowConfidenceInterval(t *testing.T) {
 	evidence := newClass(1, builtIn("ana", 0.7), builtIn("bo", 0.8)).evidence(0)
-	apart := validation.Run(evidence).Scoreboard("", "")
+	apart := validation.Run(evidence).Leaderboard("", "")
 	timesAsWide := func(e *api.Evaluation) float64 {
 		return (e.Members[0].High - e.Members[0].Low) / (apart.Members[0].High - apart.Members[0].Low)
 	}
 	for k := range evidence.Table {
 		evidence.Table[k].Case = 1 + k%24
 	}
-	persons := validation.Run(evidence).Scoreboard("", "")
+	persons := validation.Run(evidence).Leaderboard("", "")
 	if times := timesAsWide(persons); times > 1.3 || !strings.HasPrefix(persons.Verdict, "bo is the best") {
 		t.Errorf("the errors of a person have nothing in common, but the range is %.1f times as wide. %s", times, persons.Verdict)
 	}
 	for k := range evidence.Table {
 		evidence.Table[k] = evidence.Table[k%24]
 	}
-	copies := validation.Run(evidence).Scoreboard("", "")
+	copies := validation.Run(evidence).Leaderboard("", "")
 	if times := timesAsWide(copies); times < 4 || times > 6 || !strings.Contains(copies.Verdict, "No member is significantly better") {
 		t.Errorf("with 25 copies of each row, the range is %.1f times as wide. %s", times, copies.Verdict)
 	}
@@ -296,7 +296,7 @@ func TestAnHonestExpertIsRarelySuspectedOnASmallTable(t *testing.T) {
 		for seed := range uint64(60) {
 			c := newClass(seed, builtIn("ana", 0.5), bo)
 			e := validation.Evidence{View: c.view, Table: c.rows(30, true), TableRows: 30}
-			teams += len(e.NeedsMeans())
+			teams += len(e.NeedsCentroids())
 		}
 		return teams
 	}

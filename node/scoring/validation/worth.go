@@ -26,11 +26,11 @@ func (r *Result) whyNobody(own team.OwnValidation) api.EvaluationFinding {
 	switch {
 	case r.Failed:
 		return finding.Unanswered.With()
-	case len(own.Doubts) > 0:
+	case len(own.Mismatches) > 0:
 		return finding.OtherLabels.With()
-	case anybody(r.Learned.FailsAudit), anybody((*team.Member).IsUnfit):
+	case anybody(r.Learned.FailsAudit), anybody((*team.Member).FailsSelfCheck):
 		return finding.AllMuted.With()
-	case anybody(func(m *team.Member) bool { return m.Match >= team.SameGroups }):
+	case anybody(func(m *team.Member) bool { return m.Match >= team.SameCentroids }):
 		return finding.SameRows.With()
 	case anybody(func(m *team.Member) bool { return m.MaxRows > 0 }):
 		return finding.FewVotes.With()
@@ -62,7 +62,7 @@ func (r *Result) worth(
 	if countTeamRows(set) >= weight.MinRows {
 		scored := w
 		scored.Rows, scored.Number = len(set), v.Self.Number != nil
-		scored.Alone, scored.Together, scored.Anyone = score(set.OwnAnswers()), score(personal), score(anyone)
+		scored.Alone, scored.Together, scored.Anyone = score(set.OwnPredictions()), score(personal), score(anyone)
 		shown, verdict := figures(scored, set.Compare(anyone))
 		// Scores on cluster means are too low, so they are not shown. Only a "team is worse" verdict is kept: on real data, just
 		// 19 of 44 "team is better" verdicts held for new rows.
@@ -82,7 +82,7 @@ func (r *Result) worth(
 	default:
 		found = append(found, finding.CannotTell.With())
 	}
-	isUnseen := func(m *team.Member) bool { return m.CanVote() && !m.HasLentModel() && m.Match < team.SameGroups }
+	isUnseen := func(m *team.Member) bool { return m.CanVote() && !m.HasLentModel() && m.Match < team.SameCentroids }
 	if onMeans && len(r.labelled()) < weight.MinRows && !v.IsFixed() && slices.ContainsFunc(v.Voters, isUnseen) {
 		found = append(found, finding.OnCentroids.With("lend", needsCopies && !isNumber))
 	}

@@ -119,7 +119,7 @@ func TestTheDemoIsShortAndAccessible(t *testing.T) {
 	n := startNode(t, contestant(t, "ana", 3), nil)
 	startNode(t, contestant(t, "bo", 7), []*node.Node{n})
 	startNode(t, contestant(t, "cy", 11), []*node.Node{n})
-	p := openInFront(t, n.PageLink())
+	p := openInFront(t, n.WebUILink())
 	p.see("#node", "Team of 3 predicts species")
 	p.press("#ask", kb.Enter)
 	p.see("#rounds", "versicolor")

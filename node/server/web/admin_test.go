@@ -60,7 +60,7 @@ func TestOnlyTheAdministratorIsOfferedRemoving(t *testing.T) {
 	bo := startNode(t, contestant(t, "bo", 5), []*node.Node{ana})
 	startNode(t, contestant(t, "cy", 7), []*node.Node{ana})
 	for n, buttons := range map[*node.Node]int{ana: 2, bo: 0} {
-		p := openInFront(t, n.PageLink())
+		p := openInFront(t, n.WebUILink())
 		p.see("#members-online", "3 of 3 online")
 		p.see("#members", "admin")
 		p.eval(`[0, 1, 2].forEach((i) => document.querySelectorAll(".member")[i].click())`)
@@ -75,7 +75,7 @@ func TestARemovalAsksAboutOfflineMembers(t *testing.T) {
 	ana := startNode(t, contestant(t, "ana", 3), nil)
 	bo := startNode(t, contestant(t, "bo", 5), []*node.Node{ana})
 	cy := startNode(t, contestant(t, "cy", 7), []*node.Node{ana})
-	p := openInFront(t, ana.PageLink())
+	p := openInFront(t, ana.WebUILink())
 	p.see("#members-online", "3 of 3 online")
 	if err := bo.Close(); err != nil {
 		t.Fatal(err)

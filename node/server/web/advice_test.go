@@ -104,7 +104,7 @@ func TestOnlyAdviceNamesTheFlagOfAControl(t *testing.T) {
 const catalogue = "internal/advice/catalogue.go"
 
 func TestEachAdviceNamesControlsThatExist(t *testing.T) {
-	p := open(t, startNodes(t, dataset.Iris(), 1)[0].PageLink())
+	p := open(t, startNodes(t, dataset.Iris(), 1)[0].WebUILink())
 	p.eval(`import("/advice.js").then((module) => { window.advice = module; })`)
 	p.wait("window.advice")
 	var codes []string

@@ -31,7 +31,7 @@ func contestant(t *testing.T, name string, neighbours float64) node.Config {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return node.Config{Name: name, Model: model, Table: table, Groups: centroids.Of(table, 0, model.Card())}
+	return node.Config{Name: name, Model: model, Table: table, Groups: centroids.FromDataset(table, 0, model.Card())}
 }
 
 // hiddenTest has 30 flowers that no model has seen.
@@ -57,7 +57,7 @@ func TestHostMemberAndGuestSeeLeaderboard(t *testing.T) {
 	c := contestant(t, "teacher", 5)
 	c.HiddenTest.Test = hiddenTest(t, c.Model.Card())
 	teacher := startNode(t, c, nil)
-	p := open(t, teacher.PageLink())
+	p := open(t, teacher.WebUILink())
 	p.click("#to-test")
 	p.see("#board-title", "teacher’s hidden test · 30 rows · species")
 	ana := startNode(t, contestant(t, "ana", 7), []*node.Node{teacher})
@@ -69,7 +69,7 @@ func TestHostMemberAndGuestSeeLeaderboard(t *testing.T) {
 	}
 	p.clean()
 
-	p = open(t, ana.PageLink())
+	p = open(t, ana.WebUILink())
 	p.click("#to-test")
 	p.see("#ranking .own", "ana")
 	p.see("#scores[open]", "On your own table")
@@ -90,7 +90,7 @@ func TestHostMemberAndGuestSeeLeaderboard(t *testing.T) {
 
 func TestReportDownloadsWithoutLeaderboard(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
-	p := open(t, startNode(t, contestant(t, "ana", 5), nil).PageLink())
+	p := open(t, startNode(t, contestant(t, "ana", 5), nil).WebUILink())
 	p.click("#to-test")
 	if report := p.download("#save-report", "report.html"); !strings.Contains(report, "ana") {
 		t.Errorf("the report is %q", report)
@@ -127,7 +127,7 @@ func thirtyEntries() (entries []api.Entry) {
 }
 
 func TestLeaderboardOfThirtyFitsProjectorAndEscapesHTML(t *testing.T) {
-	p := open(t, startNodes(t, dataset.Iris(), 1)[0].PageLink())
+	p := open(t, startNodes(t, dataset.Iris(), 1)[0].WebUILink())
 	p.do(chromedp.EmulateViewport(1280, 720))
 	p.click("#to-test")
 	entries := thirtyEntries()

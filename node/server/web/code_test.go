@@ -76,9 +76,9 @@ func TestCodeSnippetsSendFormValuesUnchanged(t *testing.T) {
 	bo := node.Config{Name: "bo", Model: matcher{ml.Row{ml.Text(awkward), ml.Number(3), ml.Number(-1e-7), {}}}}
 	bo.MembersOnly = true
 	startNode(t, bo, []*node.Node{ana})
-	_, password, _ := strings.Cut(ana.PageLink(), "#password=")
+	_, password, _ := strings.Cut(ana.WebUILink(), "#password=")
 
-	p := open(t, ana.PageLink())
+	p := open(t, ana.WebUILink())
 	p.see("#node", "Team of 2")
 	text, _ := json.Marshal(awkward)
 	p.eval(fmt.Sprintf(`document.getElementById("value-0").add(new Option("awkward", %s, true, true))`, text))

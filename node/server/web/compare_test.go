@@ -15,7 +15,7 @@ func TestTeamTabComparesMembersTables(t *testing.T) {
 		}
 		return "dose,kind,ill\n" + csv
 	}
-	p := open(t, startNodes(t, tableOf(t, csv("")), 1, tableOf(t, csv("00")))[0].PageLink())
+	p := open(t, startNodes(t, tableOf(t, csv("")), 1, tableOf(t, csv("00")))[0].WebUILink())
 	p.click("#to-team")
 	p.see("#findings .banner", "dose: 1 to 9 here, 100 to 900 at")
 	p.click("#team-tab summary")

@@ -96,7 +96,7 @@ func openWithCrowd(t *testing.T, n *node.Node, members []api.Member) *page {
 	})
 	proxy := httptest.NewServer(routes)
 	t.Cleanup(proxy.Close)
-	p := openInFront(t, strings.Replace(n.PageLink(), n.URL(), proxy.URL, 1))
+	p := openInFront(t, strings.Replace(n.WebUILink(), n.URL(), proxy.URL, 1))
 	p.wait(`document.querySelector(".member")`)
 	p.ready() // its map is a round, too
 	p.watchTeam()

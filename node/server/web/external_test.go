@@ -31,13 +31,13 @@ func TestAMapOverATeammatesAppIsDrawnOnlyOnRequest(t *testing.T) {
 	}
 	nodes := startNodes(t, iris, 1)
 	startNode(t, node.Config{Model: model}, nodes)
-	team := api.NewClient(nodes[0].URL(), strings.SplitN(nodes[0].PageLink(), "password=", 2)[1])
+	team := api.NewClient(nodes[0].URL(), strings.SplitN(nodes[0].WebUILink(), "password=", 2)[1])
 	if _, err := team.Scoreboard(t.Context(), api.Options{}); err != nil { // waits for validation, which asks the app too
 		t.Fatal(err)
 	}
 	requests.Store(0)
 
-	p := open(t, nodes[0].PageLink())
+	p := open(t, nodes[0].WebUILink())
 	p.see("#map-offer", "100 rows")
 	p.see("#votes", "flask")
 	p.holds(`document.querySelector("#map-area").ariaBusy !== "true" && !document.querySelector("#map-say")`)

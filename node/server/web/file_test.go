@@ -22,7 +22,7 @@ func TestExcelStyleCSVIsPredictedInItsFormat(t *testing.T) {
 		fmt.Fprintf(&csv, "no. %d;%d,5;0,%d\r\n", i, 1+i%5, 2+i%5)
 	}
 	csv.WriteString("Total;140;\r\n")
-	p := open(t, startNodes(t, dataset.Iris(), 2)[0].PageLink())
+	p := open(t, startNodes(t, dataset.Iris(), 2)[0].WebUILink())
 	p.drop(csv.String())
 	p.see("#scored .headline", "40 rows: ")
 	p.wait(`/^1setosa\d+%.*no. 01,50,2$/.test(document.querySelector("#first-rows tbody tr").textContent)`)
@@ -33,7 +33,7 @@ func TestExcelStyleCSVIsPredictedInItsFormat(t *testing.T) {
 }
 
 func TestBatchShowsMissingFeaturesAndUncertainRows(t *testing.T) {
-	p := open(t, flowers(t)[0].PageLink())
+	p := open(t, flowers(t)[0].WebUILink())
 	p.drop("plant,petal_length,petal_width\n" + strings.Repeat("small,1.4,0.2\n", 5001) + "between,4.9,1.65\n") // the last row goes into a second request
 	p.see("#scored .headline", "5,001 confident, 1 to check")
 	p.see("#scored .warn", "sepal_length, sepal_width")
@@ -52,7 +52,7 @@ func TestBatchShowsMissingFeaturesAndUncertainRows(t *testing.T) {
 }
 
 func TestAnEditedFileCanBeChosenAgain(t *testing.T) {
-	p := open(t, flowers(t)[0].PageLink())
+	p := open(t, flowers(t)[0].WebUILink())
 	p.ready()
 	path := filepath.Join(t.TempDir(), "edited.csv")
 	for field, result := range map[string]string{"file": "#scored", "test": "#tested"} {
@@ -75,7 +75,7 @@ func TestParquetFileIsPredictedAndEvaluated(t *testing.T) {
 	if err := parquet.Write(&file, []flower{{1.4, "setosa"}, {6, "virginica"}, {1.3, "setosa"}}); err != nil {
 		t.Fatal(err)
 	}
-	p := open(t, flowers(t)[0].PageLink())
+	p := open(t, flowers(t)[0].WebUILink())
 	p.drop(file.String())
 	p.see("#scored .headline", "3 rows: ")
 	p.see("#first-rows tbody tr:nth-child(2) td", "virginica")
@@ -102,7 +102,7 @@ func TestImageFolderIsPredictedAndEvaluated(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := open(t, startNodes(t, table, 2)[0].PageLink())
+	p := open(t, startNodes(t, table, 2)[0].WebUILink())
 	p.click("#to-file")
 	p.dropPath(folder)
 	p.see("#scored .headline", "20 rows: ")

@@ -33,14 +33,14 @@ func buyers(t *testing.T, cities ...string) *dataset.Dataset {
 // All people of the first node live in Wien, so its model does not use the city.
 func TestFormPrefillsConstantColumnThatTeammateUses(t *testing.T) {
 	nodes := startNodes(t, buyers(t, "Wien"), 1)
-	p := open(t, nodes[0].PageLink())
+	p := open(t, nodes[0].WebUILink())
 	p.wait(`document.getElementById("decided")`)
 	others := buyers(t, "Wien", "Graz")
 	model, err := train.New(t.Context(), others, train.Options{Kind: "tree"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	startNode(t, node.Config{Model: model, Groups: centroids.Of(others, 0, model.Card())}, nodes)
+	startNode(t, node.Config{Model: model, Groups: centroids.FromDataset(others, 0, model.Card())}, nodes)
 	p.see("#fields", "city")
 	p.wait(`document.getElementById("value-2").value === "Wien"`)
 	p.eval(`document.getElementById("value-2").value = "Graz"`)
@@ -60,7 +60,7 @@ func TestFormShowsTeammateOnlyFeatureEmpty(t *testing.T) {
 		}
 		tables = append(tables, table)
 	}
-	p := open(t, startNodes(t, tables[0], 1, tables[1])[0].PageLink())
+	p := open(t, startNodes(t, tables[0], 1, tables[1])[0].WebUILink())
 	p.see("#fields", "pet")
 	p.wait(`document.getElementById("value-1").value === ""`)
 	p.eval(`document.getElementById("value-1").value = "dog"`)
@@ -70,7 +70,7 @@ func TestFormShowsTeammateOnlyFeatureEmpty(t *testing.T) {
 }
 
 func TestAMostlyEmptyColumnBeginsEmpty(t *testing.T) {
-	p := open(t, startNodes(t, buyers(t, "Wien", "Graz"), 1)[0].PageLink())
+	p := open(t, startNodes(t, buyers(t, "Wien", "Graz"), 1)[0].WebUILink())
 	p.see("#fields", "old")
 	p.wait(`document.getElementById("value-2").value === "" && document.getElementById("value-0").value !== ""`)
 }
@@ -82,11 +82,11 @@ func TestMemberNamesKeepTheirCase(t *testing.T) {
 	for i := range 60 {
 		labelled += fmt.Sprintf("%d.5,%t\n", 20+i%30, i%30 > 15)
 	}
-	_, password, _ := strings.Cut(n.PageLink(), "#password=")
+	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
 	if _, err := api.NewClient(n.URL(), password).AddTable(t.Context(), api.TestTable{CSV: labelled}); err != nil {
 		t.Fatal(err)
 	}
-	p := open(t, n.PageLink())
+	p := open(t, n.WebUILink())
 	p.wait(`/` + regexp.QuoteMeta(n.Name()) + ` \(\w+\) scored best/.test(document.getElementById("learning").textContent)`)
 }
 

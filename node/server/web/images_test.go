@@ -51,10 +51,10 @@ func saveNetwork(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		c := node.Config{Name: m[0], Model: model, Table: table, Groups: centroids.Of(table, 0, model.Card())}
+		c := node.Config{Name: m[0], Model: model, Table: table, Groups: centroids.FromDataset(table, 0, model.Card())}
 		nodes = append(nodes, startNode(t, c, nodes))
 	}
-	p := openInFront(t, nodes[0].PageLink())
+	p := openInFront(t, nodes[0].WebUILink())
 	p.see("#node", "Team of 5")
 	for i, value := range []string{"6.1", "2.7", "5.0", "1.6"} {
 		p.enter(fmt.Sprint("#value-", i), value)
@@ -74,7 +74,7 @@ func saveNetwork(t *testing.T) {
 // TestImages makes the screenshots of the manual, from Iris and made-up data. Run it with "make images".
 func TestImages(t *testing.T) {
 	t.Run("demo", func(t *testing.T) {
-		p := open(t, flowers(t, "laptop-1", "laptop-2", "laptop-3")[2].PageLink())
+		p := open(t, flowers(t, "laptop-1", "laptop-2", "laptop-3")[2].WebUILink())
 		p.see("#node", "Team of 3")
 		p.click("#ask")
 		p.ready()

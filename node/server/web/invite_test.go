@@ -17,7 +17,7 @@ import (
 
 func TestOneClickShowsAndCopiesTheInvitation(t *testing.T) {
 	n := startNodes(t, houses(t), 1)[0]
-	p := open(t, n.PageLink())
+	p := open(t, n.WebUILink())
 	p.see("#invite-line", "--data")
 	p.holds(`!document.body.innerText.includes("#join=")`)
 	p.click("#invite")
@@ -37,7 +37,7 @@ func TestThePasswordCanBeTypedOnAPhone(t *testing.T) {
 	p.see("#login", "caucus invite --password")
 	p.enter("#password", "wröng"+kb.Enter)
 	p.see("#refused", "not the password")
-	_, password, _ := strings.Cut(n.PageLink(), "#password=")
+	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
 	p.enter("#password", password+kb.Enter)
 	p.click("#to-team") // click waits for the new page
 	p.see("#members", "this node")
@@ -70,7 +70,7 @@ func TestThePageShowsTheAddressForPhones(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer n.Close()
-	p := open(t, n.PageLink())
+	p := open(t, n.WebUILink())
 	p.click("#invite")
 	p.wait(`document.querySelector("#phone img")?.naturalWidth > 100`)
 	p.wait(`document.getElementById("phone").textContent === "` + address + `"`)

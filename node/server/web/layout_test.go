@@ -18,7 +18,7 @@ const nothingScrollsInside = `[...document.querySelectorAll("main *")].every((pa
 
 func TestElevenVotesAndExplanationFitOnScreen(t *testing.T) {
 	nodes := startNodes(t, dataset.Iris(), 11)
-	p := open(t, nodes[0].PageLink())
+	p := open(t, nodes[0].WebUILink())
 	p.do(chromedp.EmulateViewport(1280, 720))
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 11`)
 	p.click("#ask")
@@ -53,7 +53,7 @@ func TestManyFeaturesAndClassesNeedNoInnerScrolling(t *testing.T) {
 		}
 		fmt.Fprintf(&csv, "kind-%d\n", row%20)
 	}
-	p := open(t, startNodes(t, tableOf(t, csv.String()), 1)[0].PageLink())
+	p := open(t, startNodes(t, tableOf(t, csv.String()), 1)[0].WebUILink())
 	p.do(chromedp.EmulateViewport(1280, 720))
 	p.ready()
 	p.wait(onScreen("#all-fields") + " && " + onScreen("#ask"))
@@ -67,7 +67,7 @@ func TestManyFeaturesAndClassesNeedNoInnerScrolling(t *testing.T) {
 
 func TestReloadKeepsTabAndAddsNoRecentRequest(t *testing.T) {
 	n := startNodes(t, dataset.Iris(), 1)[0]
-	p := open(t, n.PageLink())
+	p := open(t, n.WebUILink())
 	p.ready()
 	p.click("#to-privacy")
 	p.do(chromedp.Navigate(n.URL()))

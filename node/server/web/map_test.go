@@ -86,7 +86,7 @@ func TestMapShowsAllClassesDespiteManyFeatures(t *testing.T) {
 		}
 		tables = append(tables, tableOf(t, csv))
 	}
-	p := open(t, startNodes(t, tables[0], 1, tables[1:]...)[0].PageLink())
+	p := open(t, startNodes(t, tables[0], 1, tables[1:]...)[0].WebUILink())
 	p.wait(texts("#map-say .name") + ` === "high,low,middle"`)
 	p.click("#map-say")
 	p.see("#decided", "middle")
@@ -124,7 +124,7 @@ func TestMapShowsCategoricalAxes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := open(t, startNodes(t, passengers, 2)[0].PageLink())
+	p := open(t, startNodes(t, passengers, 2)[0].WebUILink())
 	p.wait(`document.getElementById("map-x").selectedOptions[0]?.text === "sex"`) // the most important feature
 	p.wait(`[...document.querySelectorAll("#map-area .tick")].map((tick) => tick.textContent).join() === "male,female,1,2,3"`)
 	p.click("#map-area .big .region + .region")
@@ -138,7 +138,7 @@ func TestMapMarkerCoversNoClassName(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := open(t, startNodes(t, passengers, 2)[0].PageLink())
+	p := open(t, startNodes(t, passengers, 2)[0].WebUILink())
 	p.see("#map-say", "survived: yes")
 	for place, deck := range map[string]string{"75%": "A", "25%": "B"} { // the names are at 25%
 		p.eval(`document.getElementById("value-1").value = "` + deck + `"`)

@@ -16,7 +16,7 @@ import (
 
 func TestTheTeamIsOneTableWithAbsentMembers(t *testing.T) {
 	nodes := startNodes(t, dataset.Iris(), 3)
-	p := openInFront(t, nodes[0].PageLink())
+	p := openInFront(t, nodes[0].WebUILink())
 	p.see("#node", "Team of 3")
 	p.click("#ask")
 	p.openTab("#to-team")
@@ -60,7 +60,7 @@ func TestAMutedMemberIsMarked(t *testing.T) {
 		c.Table = table
 		nodes = append(nodes, startNode(t, c, nodes))
 	}
-	p := openInFront(t, nodes[0].PageLink())
+	p := openInFront(t, nodes[0].WebUILink())
 	p.openTab("#to-team")
 	p.wait(`[...document.querySelectorAll(".member")].filter((m) => /muted[^]*\s0%$/.test(m.innerText)).length === 1`)
 	p.clean()
@@ -70,7 +70,7 @@ func TestAFixedWeightOfZeroIsNoWarning(t *testing.T) {
 	nodes := startNodes(t, dataset.Iris(), 2)
 	c := member(t, dataset.Iris(), 2)
 	c.Weights = api.FixedWeights{nodes[0].Name(): 0}
-	p := openInFront(t, startNode(t, c, nodes).PageLink())
+	p := openInFront(t, startNode(t, c, nodes).WebUILink())
 	p.see("#node", "Team of 3")
 	p.click("#ask")
 	p.see("#votes", "not asked")

@@ -102,7 +102,7 @@ func TestDiagramShowsJoinsRelaysVotesAndFailures(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	bo := startNode(t, contestant(t, "bo", 3), nil)
 	ana, _ := startBehindFirewall(t, contestant(t, "ana", 5), bo)
-	p := openInFront(t, ana.PageLink())
+	p := openInFront(t, ana.WebUILink())
 	p.ready() // its map is a round, too
 	p.watchTeam()
 	p.wait(has(`.link-line[data-name="bo"]:not(.is-relayed)`))
@@ -146,7 +146,7 @@ func TestDiagramShowsJoinsRelaysVotesAndFailures(t *testing.T) {
 // Each laptop knows one species, so a row's weights are far from the average ones.
 func TestVotesAreShownWithTheWeightsOfTheirRound(t *testing.T) {
 	nodes := flowers(t, "laptop-1", "laptop-2", "laptop-3")
-	p := openInFront(t, nodes[2].PageLink())
+	p := openInFront(t, nodes[2].WebUILink())
 	p.see("#node", "Team of 3")
 	p.ready()
 	p.watchTeam()
@@ -166,7 +166,7 @@ func TestVotesAreShownWithTheWeightsOfTheirRound(t *testing.T) {
 
 func TestReducedMotionShowsTheSameWithoutMovement(t *testing.T) {
 	nodes := flowers(t, "laptop-1", "laptop-2", "laptop-3")
-	p := openInFront(t, nodes[0].PageLink())
+	p := openInFront(t, nodes[0].WebUILink())
 	if _, err := chromedp.Call(p.ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
 		Features: []*emulation.MediaFeature{{Name: "prefers-reduced-motion", Value: "reduce"}},
 	}); err != nil {
@@ -185,7 +185,7 @@ func TestReducedMotionShowsTheSameWithoutMovement(t *testing.T) {
 
 func TestPastEventsAreListedOnceAndNotAnimated(t *testing.T) {
 	nodes := startNodes(t, dataset.Iris(), 2)
-	p := openInFront(t, nodes[0].PageLink())
+	p := openInFront(t, nodes[0].WebUILink())
 	p.see("#node", "Team of 2")
 	p.ready()
 	predictOn(t, nodes[1])
@@ -203,7 +203,7 @@ func TestPastEventsAreListedOnceAndNotAnimated(t *testing.T) {
 
 func TestANodeIsWatchedOnlyWhileTheDiagramIsShown(t *testing.T) {
 	n := startNodes(t, dataset.Iris(), 1)[0]
-	p := openInFront(t, n.PageLink())
+	p := openInFront(t, n.WebUILink())
 	p.ready()
 	expectWatched := func(want bool) {
 		t.Helper()
@@ -227,7 +227,7 @@ func TestANodeIsWatchedOnlyWhileTheDiagramIsShown(t *testing.T) {
 
 func TestTheMapWaitsWhileTheDiagramIsShown(t *testing.T) {
 	nodes := startNodes(t, dataset.Iris(), 2)
-	p := openInFront(t, nodes[0].PageLink())
+	p := openInFront(t, nodes[0].WebUILink())
 	p.see("#node", "Team of 2")
 	p.ready()
 	p.watchTeam()

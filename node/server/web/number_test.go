@@ -34,7 +34,7 @@ func houses(t *testing.T) *dataset.Dataset {
 
 func TestRegressionWorkflowInWebUI(t *testing.T) {
 	nodes := startNodes(t, houses(t), 3)
-	p := open(t, nodes[0].PageLink())
+	p := open(t, nodes[0].WebUILink())
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 3`)
 	p.see("#facts", ". Baseline (always the median): ")
 	p.see("#members thead", "MAE")
@@ -72,7 +72,7 @@ func TestRegressionWorkflowInWebUI(t *testing.T) {
 }
 
 func TestACommaInANumberIsDecimalOrRefused(t *testing.T) {
-	p := open(t, startNodes(t, houses(t), 1)[0].PageLink())
+	p := open(t, startNodes(t, houses(t), 1)[0].WebUILink())
 	p.ready()
 	for typed, want := range map[string]string{"85,5": "85.5", "0,125": "0.125", "1.250": "1.25", " 1e2": "100"} {
 		p.click("#clear")
@@ -113,7 +113,7 @@ func thermometers(t *testing.T, most float64) *node.Node {
 
 // One degree is not much in a year, although it is much more than 0.
 func TestUnmeasuredVotesNearZeroAreNotCalledFarApart(t *testing.T) {
-	p := open(t, thermometers(t, 0).PageLink())
+	p := open(t, thermometers(t, 0).WebUILink())
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 2`)
 	p.click("#ask")
 	p.see("#answer .banner", "no prediction interval")
@@ -123,11 +123,11 @@ func TestUnmeasuredVotesNearZeroAreNotCalledFarApart(t *testing.T) {
 // What labelled rows say counts more than what the members think of themselves.
 func TestRegressionAgreementUsesErrorOnLabelledRows(t *testing.T) {
 	n := thermometers(t, 0.1)
-	p := open(t, n.PageLink())
+	p := open(t, n.WebUILink())
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 2`)
 	p.click("#ask")
 	p.see("#answer .banner", "far apart")
-	_, password, _ := strings.Cut(n.PageLink(), "#password=")
+	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
 	csv := "hour,temperature\n"
 	for i := range 40 {
 		csv += fmt.Sprintf("%d.%d,%d\n", i/2, i%2, i/2-10)

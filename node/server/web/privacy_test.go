@@ -28,7 +28,7 @@ func labs(t *testing.T, switches privacy.Switches) *node.Node {
 		if err != nil {
 			t.Fatal(err)
 		}
-		c := node.Config{Name: []string{"ana", "bo"}[k], Model: model, Groups: centroids.Of(table, 0, model.Card())}
+		c := node.Config{Name: []string{"ana", "bo"}[k], Model: model, Groups: centroids.FromDataset(table, 0, model.Card())}
 		c.Switches = switches
 		nodes = append(nodes, startNode(t, c, nodes))
 	}
@@ -36,7 +36,7 @@ func labs(t *testing.T, switches privacy.Switches) *node.Node {
 }
 
 func TestPrivacyReportAndUndoingLabels(t *testing.T) {
-	p := open(t, labs(t, privacy.Switches{}).PageLink())
+	p := open(t, labs(t, privacy.Switches{}).WebUILink())
 	p.ready()
 	p.see("#words-value-2", "Quill")
 	p.wait(`document.getElementById("value-0").value === "80"`) // the form must not reveal the median patient's weight
@@ -74,14 +74,14 @@ func TestSharingWithheldLabels(t *testing.T) {
 	config := member(t, dataset.Iris(), 0)
 	config.Here = true
 	n := startNode(t, config, nil)
-	p := open(t, n.PageLink())
+	p := open(t, n.WebUILink())
 	p.ready()
 	p.click("#truth button")
 	p.wait(`document.querySelector('#truth button[aria-pressed="true"]')`)
 	n.Close()
 
 	config.Here = false
-	p = open(t, startNode(t, config, nil).PageLink())
+	p = open(t, startNode(t, config, nil).WebUILink())
 	p.ready()
 	p.click("#to-privacy")
 	p.see("#labels-changed", "withholds 1 row")
@@ -102,7 +102,7 @@ func TestPredictLocallyToggleAppliesToAllTabs(t *testing.T) {
 	p = open(t, n.URL()) // the browser remembers the choice of #here
 	p.see("#answer", "bo was not queried")
 
-	p = open(t, n.PageLink())
+	p = open(t, n.WebUILink())
 	p.see("#answer", "bo was not queried")
 	p.drop("weight,pulse,doctor\n60,70,Adams\n")
 	p.see("#scored .headline", "1 row")
@@ -137,5 +137,5 @@ func TestMembersOnlyNodeShowsLoginToGuest(t *testing.T) {
 	n := labs(t, privacy.Switches{MembersOnly: true})
 	p := open(t, n.URL())
 	p.see("#login[open]", "serves nobody without its password")
-	open(t, n.PageLink()).ready()
+	open(t, n.WebUILink()).ready()
 }

@@ -126,7 +126,7 @@ func TestGuestWithoutEventStreamPollsRarely(t *testing.T) {
 
 func TestAHiddenTabClosesItsStream(t *testing.T) {
 	teacher, _ := startClass(t)
-	for name, link := range map[string]string{"guest": teacher.URL(), "owner": teacher.PageLink()} {
+	for name, link := range map[string]string{"guest": teacher.URL(), "owner": teacher.WebUILink()} {
 		proxy := newCountingProxy(t, teacher)
 		p := open(t, strings.Replace(link, teacher.URL(), proxy.URL, 1))
 		p.see("#ranking", "ana")
@@ -145,7 +145,7 @@ func TestAHiddenTabClosesItsStream(t *testing.T) {
 
 func TestMapAndScoreboardOfStudentLoadOnlyOnRequest(t *testing.T) {
 	_, student := startClass(t)
-	p := open(t, student.PageLink())
+	p := open(t, student.WebUILink())
 	p.wait(`document.getElementById("map-draw").offsetParent`)
 	p.look("the map is offered")
 	p.click("#to-test")

@@ -22,11 +22,11 @@ func TestScoreboardOfThirteenFitsProjectorAndPhone(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		c := node.Config{Name: fmt.Sprint("student-", i), Model: model, Table: table, Groups: centroids.Of(table, 0, model.Card())}
+		c := node.Config{Name: fmt.Sprint("student-", i), Model: model, Table: table, Groups: centroids.FromDataset(table, 0, model.Card())}
 		return startNode(t, c, others)
 	}
 	nodes := []*node.Node{student(0, nil)}
-	p := open(t, nodes[0].PageLink())
+	p := open(t, nodes[0].WebUILink())
 	p.do(chromedp.EmulateViewport(1280, 720))
 	p.click("#to-test")
 	p.see("#scoreboard", "Evaluated on your 150 rows")

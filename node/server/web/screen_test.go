@@ -25,7 +25,7 @@ func onScreen(element string) string {
 
 func TestWebUIFitsDesktopAndPhoneScreens(t *testing.T) {
 	n := flowers(t)[2]
-	p := open(t, n.PageLink())
+	p := open(t, n.WebUILink())
 	p.ready()
 	for _, element := range []string{"#fields", "#ask", "#decided", "#votes", "#map-say", "#map-who", "#invite"} {
 		p.wait(onScreen(element))
@@ -82,7 +82,7 @@ func TestLayoutDoesNotShiftWhileVotesArrive(t *testing.T) {
 	var lock sync.RWMutex
 	n := startNode(t, node.Config{Name: "bo", Model: thermometer{1, 5}}, nil)
 	startNode(t, node.Config{Name: "anastasia-with-a-long-name", Model: held{thermometer{2, 5}, &lock}}, []*node.Node{n})
-	p := open(t, n.PageLink())
+	p := open(t, n.WebUILink())
 	p.see("#answer .summary", "2 of 2")
 	p.wait(`[...document.querySelectorAll("#votes .whole")].every((name) => name.scrollWidth <= name.clientWidth)`)
 	const places = `[...document.querySelectorAll("#decided, #votes tr, #why, #truth, footer")].map((element) => element.getBoundingClientRect().top)`
@@ -104,7 +104,7 @@ func TestLayoutDoesNotShiftWhileVotesArrive(t *testing.T) {
 
 func TestSavedImageHasPredictionAndNoSecret(t *testing.T) {
 	n := flowers(t)[2]
-	p := open(t, n.PageLink())
+	p := open(t, n.WebUILink())
 	p.see("#invite-line", "#join=")
 	p.ready()
 	picture, err := png.Decode(strings.NewReader(p.download("#save-picture", "answer.png")))
@@ -117,7 +117,7 @@ func TestSavedImageHasPredictionAndNoSecret(t *testing.T) {
 	}
 	drawn := strings.Join(slices.DeleteFunc(p.requests(), func(url string) bool { return !strings.HasPrefix(url, "data:image/svg") }), "")
 	_, token, _ := strings.Cut(n.JoinLink(), "#join=")
-	_, password, _ := strings.Cut(n.PageLink(), "#password=")
+	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
 	for text, want := range map[string]bool{"sepal_width": true, "virginica": true, token: false, password: false, "127.0.0.1": false} {
 		if strings.Contains(drawn, text) != want {
 			t.Errorf("%q is in the picture: %t", text, !want)

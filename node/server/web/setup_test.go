@@ -131,7 +131,7 @@ func TestAnotherTableAsksFirstAndIsNotHandedOut(t *testing.T) {
 }
 
 func TestANodeThatCannotBeChangedSaysWhy(t *testing.T) {
-	p := open(t, startNodes(t, dataset.Iris(), 1)[0].PageLink())
+	p := open(t, startNodes(t, dataset.Iris(), 1)[0].WebUILink())
 	p.click("#to-setup")
 	p.see("#setup-tab", "Another program started this node")
 	p.wait(`document.getElementById("welcome").hidden && document.getElementById("switches").hidden`)

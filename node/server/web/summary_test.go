@@ -5,7 +5,7 @@ package web_test
 import "testing"
 
 func TestTheAskTabMentionsCalibration(t *testing.T) {
-	p := open(t, flowers(t)[2].PageLink())
+	p := open(t, flowers(t)[2].WebUILink())
 	p.ready()
 	p.enter("#value-2", "1.4")
 	p.enter("#value-3", "0.2")
@@ -16,7 +16,7 @@ func TestTheAskTabMentionsCalibration(t *testing.T) {
 }
 
 func TestRecentKeepsAllClassesOfATie(t *testing.T) {
-	p := open(t, flowers(t)[2].PageLink())
+	p := open(t, flowers(t)[2].WebUILink())
 	p.ready()
 	p.eval(`fetch("/consensus?petal_length=1.4&petal_width=0.2&method=majority"), true`)
 	const folded = `document.querySelector("#rounds summary")?.textContent`

@@ -20,7 +20,7 @@ import (
 
 func TestOwnerPredictsLabelsAndRemovesMember(t *testing.T) {
 	nodes := startNodes(t, dataset.Iris(), 3)
-	p := open(t, nodes[0].PageLink())
+	p := open(t, nodes[0].WebUILink())
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 3`)
 	p.wait(`location.href === "` + nodes[0].URL() + `/"`) // the password is not for those who look at the screen
 
@@ -94,7 +94,7 @@ func TestAbstentionIsNotShownAsAgreement(t *testing.T) {
 
 func TestMemberWithSimilarRowsHasMostWeight(t *testing.T) {
 	small, large := lengths(t, 0), lengths(t, 100)
-	p := open(t, startNodes(t, small, 1, large, large)[0].PageLink())
+	p := open(t, startNodes(t, small, 1, large, large)[0].WebUILink())
 	p.see("#decided", "long") // the page asks about typical values without a click
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 3`)
 	p.see("#map-area", "Who has most weight")
@@ -132,7 +132,7 @@ func TestLongModelNameFitsMembersTable(t *testing.T) {
 		t.Fatal(err)
 	}
 	startNode(t, node.Config{Name: "emil", Model: shared{knn}}, nodes)
-	p := open(t, nodes[0].PageLink())
+	p := open(t, nodes[0].WebUILink())
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 2`)
 	p.click("#to-team")
 	p.wait(`document.querySelector("#members table").getBoundingClientRect().right <= document.querySelector("#members").getBoundingClientRect().right + 1`)
@@ -141,7 +141,7 @@ func TestLongModelNameFitsMembersTable(t *testing.T) {
 
 func TestBannerWarnsIfMostSimilarMemberIsOffline(t *testing.T) {
 	nodes := startNodes(t, lengths(t, 0), 1, lengths(t, 100))
-	p := open(t, nodes[0].PageLink())
+	p := open(t, nodes[0].WebUILink())
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 2`)
 	p.click("#ask")
 	p.wait(`document.querySelectorAll(".votes tbody tr").length === 2`)
@@ -183,7 +183,7 @@ func TestUnneededVoteKeepsPredictionConfident(t *testing.T) {
 		t.Fatal(err)
 	}
 	startNode(t, node.Config{Model: late{model}}, nodes)
-	p := open(t, nodes[0].PageLink())
+	p := open(t, nodes[0].WebUILink())
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 4`)
 	p.click("#ask")
 	p.see("#answer .votes", "not needed")
@@ -214,7 +214,7 @@ func TestLargeCSVIsPredictedCompletely(t *testing.T) {
 }
 
 func TestEvaluationShowsScoresAndConfusionMatrix(t *testing.T) {
-	p := open(t, startNodes(t, dataset.Iris(), 3)[0].PageLink())
+	p := open(t, startNodes(t, dataset.Iris(), 3)[0].WebUILink())
 	p.click("#to-test")
 	p.enter("#column", "kind")
 	p.choose("#test", "petal_length,petal_width,kind\n"+strings.Repeat("1.45,0.21,setosa\n4.41,1.32,versicolor\n4.42,1.33,virginica\n", 20))
@@ -235,7 +235,7 @@ func TestTextFromTablesIsNeverHTML(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := open(t, startNodes(t, table, 2)[0].PageLink())
+	p := open(t, startNodes(t, table, 2)[0].WebUILink())
 	p.click("#ask")
 	p.see("#decided", evil)
 	p.see("#fields", evil)
@@ -260,7 +260,7 @@ func member(t *testing.T, table *dataset.Dataset, i int) node.Config {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return node.Config{Model: model, Groups: centroids.Of(table, 0, model.Card())}
+	return node.Config{Model: model, Groups: centroids.FromDataset(table, 0, model.Card())}
 }
 
 // startNode starts a node that joins the last of some others.

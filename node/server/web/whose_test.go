@@ -32,7 +32,7 @@ func towns(t *testing.T, whose string, isLent bool) *node.Node {
 		if err != nil {
 			t.Fatal(err)
 		}
-		c := node.Config{Model: model, Table: table, Groups: centroids.Of(table, 0, model.Card()), For: whose}
+		c := node.Config{Model: model, Table: table, Groups: centroids.FromDataset(table, 0, model.Card()), For: whose}
 		if isLent {
 			if c.LentFile, err = lent.Encode(model, ""); err != nil {
 				t.Fatal(err)
@@ -44,7 +44,7 @@ func towns(t *testing.T, whose string, isLent bool) *node.Node {
 }
 
 func TestForSelectorTogglesSelfWeight(t *testing.T) {
-	p := open(t, towns(t, "", false).PageLink())
+	p := open(t, towns(t, "", false).WebUILink())
 	p.see("#test-tab .headline", "Does the team beat your model? No.")
 	p.see("#worth", "are higher than yours")
 	p.see("#worth", "your model on your rows")
@@ -66,7 +66,7 @@ func TestForSelectorTogglesSelfWeight(t *testing.T) {
 }
 
 func TestForAnyoneSettingIsDefaultAndCanBeOverridden(t *testing.T) {
-	p := open(t, towns(t, api.ForAnyone, true).PageLink())
+	p := open(t, towns(t, api.ForAnyone, true).WebUILink())
 	p.wait(`[...document.querySelectorAll(".whose")].every((list) => list.value === "anyone")`)
 	p.see("#worth", "of your own rows: MAE 1,")
 	p.pick("#for", api.ForMe)
@@ -81,7 +81,7 @@ func TestLowConfidencePredictionShowsWarning(t *testing.T) {
 	for range 3 {
 		nodes = append(nodes, startNode(t, node.Config{Model: unsure{}}, nodes))
 	}
-	p := open(t, nodes[0].PageLink())
+	p := open(t, nodes[0].WebUILink())
 	p.click("#ask")
 	p.see("#answer .summary", "All 3 predict well")
 	p.see("#answer .banner.warn", "Low confidence: the probability is only 53")

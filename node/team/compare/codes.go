@@ -10,10 +10,10 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// Codes finds voters that seem to use other names for this node's classes, such as 1/2 for 0/1: their rows resemble this
+// FindRecodedClasses finds voters that seem to use other names for this node's classes, such as 1/2 for 0/1: their rows resemble this
 // node's, and their label set differs but has the same size. known[j] has voter j's labels as indexes into labels; voter 0
-// is this node. With more than two label sets, the members simply know different classes, and Codes finds nothing.
-func Codes(set weight.ValidationSet, labels []string, known [][]int) (voters []int, doubt Doubt) {
+// is this node. With more than two label sets, the members simply know different classes, and FindRecodedClasses finds nothing.
+func FindRecodedClasses(set weight.ValidationSet, labels []string, known [][]int) (voters []int, doubt Mismatch) {
 	own, other := slices.Sorted(slices.Values(known[0])), []int(nil)
 	for j, its := range known {
 		its = slices.Sorted(slices.Values(its))
@@ -21,7 +21,7 @@ func Codes(set weight.ValidationSet, labels []string, known [][]int) (voters []i
 			continue
 		}
 		if len(own) < 2 || len(its) != len(own) || other != nil && !slices.Equal(its, other) {
-			return nil, Doubt{}
+			return nil, Mismatch{}
 		}
 		voters, other = append(voters, j), its
 	}
@@ -38,10 +38,10 @@ func Codes(set weight.ValidationSet, labels []string, known [][]int) (voters []i
 		lacking++
 	}
 	if lacking < ml.MinRows || near < minCodesDensity*lacking { // too little evidence: a rare label may be absent by chance
-		return nil, Doubt{}
+		return nil, Mismatch{}
 	}
 	names := func(indexes []int) string { return phrase.Names(table.Pick(labels, indexes)) }
 	const text = "has the classes %s, and you have %s, for similar rows. " +
 		"If they mean the same, use the same labels. Until then, it votes only on anyone's rows (--for anyone)."
-	return voters, Doubt{Text: fmt.Sprintf(text, names(other), names(own)), OtherCodes: true}
+	return voters, Mismatch{Text: fmt.Sprintf(text, names(other), names(own)), OtherCodes: true}
 }

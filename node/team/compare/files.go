@@ -22,7 +22,7 @@ type File struct {
 	HasTable   bool                     // the member has its training rows; without them, Standard is unknown
 	Standard   []string                 // names of the standardised columns, sorted
 	OtherTask  string                   // why the member cannot vote with this node; empty if it can
-	Doubt      Doubt
+	Doubt      Mismatch
 }
 
 // column returns f's column that corresponds to the column called name in the file in, or nil.
@@ -73,7 +73,7 @@ func collect(files []*File, finders ...func([]*File, *File) []api.Difference) []
 
 // otherMeaning returns the first of these signs that f's target means something else than this node's:
 //   - f cannot vote with this node (f.OtherTask).
-//   - Its predictions for rows with known targets suggest it (f.Doubt).
+//   - Its predictions for rows with known targets suggest it (f.Mismatch).
 //   - It has similar rows and as many labels, but none in common, such as 0/1 and no/yes. This does not count if a third
 //     member has yet other labels: then the members simply know different classes.
 func otherMeaning(files []*File, f *File) []api.Difference {

@@ -15,8 +15,8 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// A Doubt records that a member's labels or numbers seem to mean something different from this node's.
-type Doubt struct {
+// A Mismatch records that a member's labels or numbers seem to mean something different from this node's.
+type Mismatch struct {
 	Text       string `json:"text"`                // message, shown after the member's name
 	Swapped    bool   `json:"stops,omitempty"`     // the member's labels are swapped, so its vote does not count
 	OtherCodes bool   `json:"coded,omitempty"`     // it codes labels differently (1/2 for 0/1); its vote counts only with --for anyone
@@ -44,9 +44,9 @@ func fitsBetter(before, after []float64, zScore float64) bool {
 		weight.ZScore(gains) > minZScore && zScore > minZScore
 }
 
-// Numbers checks whether a voter's numbers correlate with the true ones, but on another scale. That only causes a warning,
+// CheckScale checks whether a voter's numbers correlate with the true ones, but on another scale. That only causes a warning,
 // since valid tables can also differ in this way.
-func Numbers(set weight.ValidationSet, voter int, target string) Doubt {
+func CheckScale(set weight.ValidationSet, voter int, target string) Mismatch {
 	set = familiarRows(set, voter)
 	var predicted, truth, before, after []float64
 	for _, row := range set {
@@ -59,18 +59,18 @@ func Numbers(set weight.ValidationSet, voter int, target string) Doubt {
 	}
 	zScore := stat.Correlation(predicted, truth, nil) * math.Sqrt(float64(len(set)))
 	if !(times > 0) || math.Abs(math.Log(times)) < math.Log(minFactor) || !fitsBetter(before, after, zScore) {
-		return Doubt{}
+		return Mismatch{}
 	}
 	way := "higher"
 	if times < 1 {
 		way, times = "lower", 1/times
 	}
 	const text = "predicts %s values of %s than yours for the same rows, by a factor of %s. If the units differ, convert one table."
-	return Doubt{Text: fmt.Sprintf(text, way, cmp.Or(target, "the target"), ml.Round(times, times))}
+	return Mismatch{Text: fmt.Sprintf(text, way, cmp.Or(target, "the target"), ml.Round(times, times))}
 }
 
-// Labels checks whether a voter's labels are swapped: whether a permutation of them fits the true labels clearly better.
-func Labels(set weight.ValidationSet, voter int, labels []string, known []int) Doubt {
+// CheckSwappedClasses checks whether a voter's labels are swapped: whether a permutation of them fits the true labels clearly better.
+func CheckSwappedClasses(set weight.ValidationSet, voter int, labels []string, known []int) Mismatch {
 	set = slices.DeleteFunc(familiarRows(set, voter), func(row weight.Row) bool { return !slices.Contains(known, row.Label) })
 	pairs := pairLabels(set, voter)
 	var before, after []float64
@@ -81,25 +81,25 @@ func Labels(set weight.ValidationSet, voter int, labels []string, known []int) D
 	}
 	pairs = slices.DeleteFunc(pairs, func(p pair) bool { return p.predicted == p.truth })
 	if !isSwap(pairs) || !fitsBetter(before, after, pairsZScore(set, voter, pairs)) {
-		return Doubt{}
+		return Mismatch{}
 	}
 	return swapDoubt(labels, pairs)
 }
 
 // IsInverted reports whether the 95% confidence interval of a binary AUC lies far below 0.5. That finds swapped classes
-// which Labels misses, as when one class is rare. The interval may be nil.
+// which CheckSwappedClasses misses, as when one class is rare. The interval may be nil.
 func IsInverted(aucRange []float64) bool { return len(aucRange) == 2 && aucRange[1] < maxInvertedAUC }
 
-// Inverted returns the Doubt about a member that swaps the team's two classes.
-func Inverted(labels []string) Doubt { return swapDoubt(labels, []pair{{0, 1}, {1, 0}}) }
+// Inverted returns the Mismatch about a member that swaps the team's two classes.
+func Inverted(labels []string) Mismatch { return swapDoubt(labels, []pair{{0, 1}, {1, 0}}) }
 
-func swapDoubt(labels []string, pairs []pair) Doubt {
+func swapDoubt(labels []string, pairs []pair) Mismatch {
 	says := []string{fmt.Sprintf("predicts %.40s where your rows have %.40s", labels[pairs[0].predicted], labels[pairs[0].truth])}
 	if len(pairs) > 1 {
 		says = append(says, fmt.Sprintf("%.40s where they have %.40s", labels[pairs[1].predicted], labels[pairs[1].truth]))
 	}
 	text := strings.Join(says, ", and ") + ". Are its class labels swapped?"
-	return Doubt{Text: text, Swapped: true, Says: labels[pairs[0].predicted], Where: labels[pairs[0].truth]}
+	return Mismatch{Text: text, Swapped: true, Says: labels[pairs[0].predicted], Where: labels[pairs[0].truth]}
 }
 
 // isSwap reports whether the confused labels overlap, as in predicting A for B, and B for A. If not, the member may just

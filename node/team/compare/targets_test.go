@@ -24,7 +24,7 @@ func validationSetOf(near float64, calls ...int) (set weight.ValidationSet) {
 	return set
 }
 
-func check(t *testing.T, name string, got compare.Doubt, want string) {
+func check(t *testing.T, name string, got compare.Mismatch, want string) {
 	t.Helper()
 	if !strings.HasPrefix(got.Text, want) || (got.Text == "") != (want == "") {
 		t.Errorf("%s: got %q, want %q", name, got.Text, want)
@@ -45,7 +45,7 @@ func TestSwappedClassesAreDetected(t *testing.T) {
 		{"it mostly knows other labels", validationSetOf(1, 2, 3), ""},
 		{"too few rows", validationSetOf(1, 1, 0)[:8], ""},
 	} {
-		check(t, c.name, compare.Labels(c.set, 1, []string{"a", "b", "c", "d"}, []int{0, 1, 2, 3}), c.want)
+		check(t, c.name, compare.CheckSwappedClasses(c.set, 1, []string{"a", "b", "c", "d"}, []int{0, 1, 2, 3}), c.want)
 	}
 }
 
@@ -63,7 +63,7 @@ func TestDifferentClassEncodingIsDetected(t *testing.T) {
 		{"two labels each", 1, [][]int{{0, 1}, {1, 2}, {0, 2}}, ""},
 		{"one label each", 1, [][]int{{0}, {1}}, ""},
 	} {
-		voters, doubt := compare.Codes(validationSetOf(c.near, 1, 2), []string{"0", "1", "2"}, c.known)
+		voters, doubt := compare.FindRecodedClasses(validationSetOf(c.near, 1, 2), []string{"0", "1", "2"}, c.known)
 		check(t, c.name, doubt, c.want)
 		if doubt.Swapped || doubt.OtherCodes != (fmt.Sprint(voters) == "[1]") {
 			t.Errorf("%s: %v, %+v", c.name, voters, doubt)
@@ -88,7 +88,7 @@ func TestTargetOnAnotherScaleIsDetected(t *testing.T) {
 			truth := 50 + float64(k)
 			set = append(set, weight.Row{Label: -1, Number: truth, Votes: []vote.Ballot{{}, {Number: c.says(truth)}}, Density: []float64{1, 1}})
 		}
-		doubt := compare.Numbers(set, 1, "weight")
+		doubt := compare.CheckScale(set, 1, "weight")
 		check(t, c.name, doubt, c.want)
 		if doubt.Swapped {
 			t.Errorf("%s: that costs its vote", c.name)

@@ -16,11 +16,11 @@ type cycle struct {
 }
 
 func (k *Index) cyclesOf(p *Summary) (cycles []cycle) {
-	if p == nil || p.Groups == nil {
+	if p == nil || p.Centroids == nil {
 		return nil
 	}
-	for _, c := range p.Groups.Cycles {
-		cycles = append(cycles, cycle{k.names.FindFor(p.Names, p.Groups.ColumnsOf(p.Card)[c.Column].Name), c.Cycle})
+	for _, c := range p.Centroids.Cycles {
+		cycles = append(cycles, cycle{k.names.FindFor(p.Names, p.Centroids.ColumnsOf(p.Card)[c.Column].Name), c.Cycle})
 	}
 	return cycles
 }
@@ -39,8 +39,8 @@ func (k *Index) setGroupCycles(p *Summary, m weight.MemberData) {
 		if i := slices.Index(k.cycles, c); i >= 0 {
 			column := len(k.columns) + 2*i
 			m.Has[column], m.Has[column+1] = true, true
-			for g, point := range p.Groups.Cycles[j].Means {
-				copy(m.Groups[g].Means[k.first[column]:], point[:])
+			for g, point := range p.Centroids.Cycles[j].Means {
+				copy(m.Centroids[g].Means[k.first[column]:], point[:])
 			}
 		}
 	}

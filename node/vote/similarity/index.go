@@ -14,10 +14,10 @@ import (
 // A Summary is what a member publishes about its training rows.
 type Summary struct {
 	ml.Card
-	Names  input.Names // index of the column names
-	Groups *centroids.Set
-	Digest string      // hash of the training table
-	Scores [][]float64 // [cluster][member]: how well each member's model predicts these rows; nil if none was scored
+	Names     input.Names // index of the column names
+	Centroids *centroids.Set
+	Digest    string      // hash of the training table
+	Scores    [][]float64 // [cluster][member]: how well each member's model predicts these rows; nil if none was scored
 
 	Discount float64 // see weight.MemberData
 }
@@ -68,10 +68,10 @@ func NewIndex(members []*Summary) *Index {
 
 // grouped returns the columns for which a member publishes cluster means, followed by its constant columns.
 func (k *Index) grouped(p *Summary) []ml.Column {
-	if p == nil || p.Groups == nil {
+	if p == nil || p.Centroids == nil {
 		return nil
 	}
-	columns := slices.Concat(p.Groups.ColumnsOf(p.Card), p.Groups.Same)
+	columns := slices.Concat(p.Centroids.ColumnsOf(p.Card), p.Centroids.Same)
 	for j, c := range columns {
 		columns[j] = c.WithPeerFormats(k.byKey[p.Names.Key(c.Name)]).AsSeen()
 	}
@@ -105,7 +105,7 @@ func (k *Index) member(p *Summary, features int) weight.MemberData {
 		return m
 	}
 	m.Discount = p.Discount
-	if m.Digest, m.Rows = p.Digest, float64(p.Rows); p.Groups == nil {
+	if m.Digest, m.Rows = p.Digest, float64(p.Rows); p.Centroids == nil {
 		return m
 	}
 	columns := k.grouped(p)
@@ -118,19 +118,19 @@ func (k *Index) member(p *Summary, features int) weight.MemberData {
 		m.Has[indexes[j]] = !c.Text || len(c.Values) > 0
 	}
 	var same []float64 // the means of columns that are the same in every row
-	for _, c := range p.Groups.Same {
+	for _, c := range p.Centroids.Same {
 		if c.Text {
 			same = append(same, 1)
 		} else {
 			same = append(same, 0)
 		}
 	}
-	for g, rows := range p.Groups.Rows {
-		group := weight.Group{Rows: float64(rows), Means: make([]float64, features)}
+	for g, rows := range p.Centroids.Rows {
+		group := weight.Centroid{Rows: float64(rows), Means: make([]float64, features)}
 		if p.Scores != nil {
 			group.Scores = p.Scores[g]
 		}
-		means := slices.Concat(p.Groups.Means[g], same)
+		means := slices.Concat(p.Centroids.Means[g], same)
 		for j, c := range columns {
 			i, size := indexes[j], max(len(c.CommonCategories()), 1)
 			if c.Text && len(c.Values) == 0 {
@@ -147,7 +147,7 @@ func (k *Index) member(p *Summary, features int) weight.MemberData {
 			}
 			means = means[size:]
 		}
-		m.Groups = append(m.Groups, group)
+		m.Centroids = append(m.Centroids, group)
 	}
 	k.setGroupCycles(p, m)
 	return m

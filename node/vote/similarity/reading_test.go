@@ -27,11 +27,11 @@ func teamWith(t *testing.T, cells ...func(i int) string) *similarity.Index {
 			t.Fatal(err)
 		}
 		card := ml.Card{Columns: table.Columns}
-		set := centroids.Of(table, 0, card)
+		set := centroids.FromDataset(table, 0, card)
 		if err := set.Check(card); err != nil {
 			t.Fatal(err)
 		}
-		members = append(members, &similarity.Summary{Card: card, Names: input.NamesOf(card.Columns), Groups: set})
+		members = append(members, &similarity.Summary{Card: card, Names: input.NamesOf(card.Columns), Centroids: set})
 	}
 	return similarity.NewIndex(members)
 }

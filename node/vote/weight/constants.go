@@ -26,7 +26,7 @@ const (
 
 	// DefaultPower is the exponent that sharpens the team's probabilities, since a mean of independent models is
 	// underconfident. The "owners" benchmark with 30 rows scores 0.949 (0.953 with an exponent of 1.25). Imbalanced classes
-	// are sharpened less (see Skew). On fifteen public tables, each split among three members, the log loss is 0.317; it is
+	// are sharpened less (see ClassImbalance). On fifteen public tables, each split among three members, the log loss is 0.317; it is
 	// 0.324 with a fixed exponent, and also with none.
 	DefaultPower = 1.5
 

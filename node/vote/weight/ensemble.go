@@ -15,7 +15,7 @@ import (
 type Formula struct {
 	Labels      int     // number of the team's labels; 0 in regression
 	Power       float64 // exponent that sharpens the mean probabilities (see ValidationSet.FitPower); 0 turns that off
-	Skew        float64 // class imbalance: see [Skew]
+	Skew        float64 // class imbalance: see [ClassImbalance]
 	Margin      float64 // the team's measured 90% margin of error; 0 means the mean margin of the ballots
 	TargetRange float64 // maximum minus minimum of the training targets; 0 if unknown
 	IsFixed     bool    // the user has fixed the ballots' weights, so no fitted parameter applies
@@ -176,9 +176,9 @@ func (f Formula) power(ballots []vote.Ballot, weights []float64) float64 {
 	return f.Power / DefaultPower * math.Pow(usual, 1-min(same/pairs, 1))
 }
 
-// Skew measures the class imbalance of y: 0 for equally frequent labels, and near 1 if one label has nearly all rows. It is
+// ClassImbalance measures the class imbalance of y: 0 for equally frequent labels, and near 1 if one label has nearly all rows. It is
 // 1 minus the square of the normalised Gini impurity, rounded to two decimals.
-func Skew(y []int, labels int) float64 {
+func ClassImbalance(y []int, labels int) float64 {
 	if labels < 2 {
 		return 0
 	}

@@ -28,7 +28,7 @@ func ImportanceOf(card ml.Card) Importance {
 		n.shares = append(n.shares, importance(c)/total)
 		if !card.Facts.KnowsReliance() && c.Tells >= 20 && n.shares[j] > 0.5 { // no measured loss: estimate it for a dominant column
 			n.losses[j] = n.shares[j]
-		} else if k := slices.Index(card.Facts.Relied(), c.Name); k >= 0 {
+		} else if k := slices.Index(card.Facts.ImportantFeatures(), c.Name); k >= 0 {
 			n.losses[j] = card.Facts.Relies[k].Loss
 		}
 	}

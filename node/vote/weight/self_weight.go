@@ -121,8 +121,8 @@ func ZScore(values []float64) float64 {
 	return mean / max(stat.StdErr(deviation, float64(len(values))), tiny)
 }
 
-// OwnAnswers returns the predictions of this node's model alone.
-func (e ValidationSet) OwnAnswers() []vote.Result {
+// OwnPredictions returns the predictions of this node's model alone.
+func (e ValidationSet) OwnPredictions() []vote.Result {
 	own := make([]vote.Result, len(e))
 	for k, row := range e {
 		own[k] = vote.Result{Label: row.Votes[0].Label, Number: row.Votes[0].Predicted()}
@@ -130,8 +130,8 @@ func (e ValidationSet) OwnAnswers() []vote.Result {
 	return own
 }
 
-// PersonalAnswers returns the ensemble's predictions as with --for me: this node's own vote gets its full extra weight on each row.
-func (e ValidationSet) PersonalAnswers(f Formula, team []vote.Result) []vote.Result {
+// PersonalPredictions returns the ensemble's predictions as with --for me: this node's own vote gets its full extra weight on each row.
+func (e ValidationSet) PersonalPredictions(f Formula, team []vote.Result) []vote.Result {
 	f.ForMe = true
 	answers := make([]vote.Result, len(e))
 	for k, row := range e {

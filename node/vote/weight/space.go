@@ -11,16 +11,16 @@ import (
 
 // MemberData summarises the training rows of one member.
 type MemberData struct {
-	Has    []bool  // which of the team's columns the member has
-	Groups []Group // if empty, the member is weighted by Rows alone
-	Rows   float64 // table size, or 0 if unknown; a member with neither Groups nor Rows gets the average weight
-	Digest string  // hash of the training table; may be empty
+	Has       []bool     // which of the team's columns the member has
+	Centroids []Centroid // if empty, the member is weighted by Rows alone
+	Rows      float64    // table size, or 0 if unknown; a member with neither Centroids nor Rows gets the average weight
+	Digest    string     // hash of the training table; may be empty
 
 	Discount float64 // the share of its rows that earn it no weight, below 1
 }
 
-// A Group is a cluster of similar training rows.
-type Group struct {
+// A Centroid is a cluster of similar training rows.
+type Centroid struct {
 	Rows   float64
 	Means  []float64 // the centroid, with the team's columns encoded as in Cell
 	Scores []float64 // how well each member's model predicts these rows, from 0 to 1, or -1 if not measured; may be nil
@@ -63,7 +63,7 @@ type Space struct {
 	isUniform  bool             // see haveSameGroups
 }
 
-// NewSpace builds a Space. starts[c] is the index in Group.Means at which the encoded features of column c begin. If a
+// NewSpace builds a Space. starts[c] is the index in Centroid.Means at which the encoded features of column c begin. If a
 // member lacks a column, its clusters count as averagely distant in that column.
 func NewSpace(starts []int, members []MemberData) *Space {
 	s := &Space{members: members, share: make([]float64, len(members)), tables: map[string][]int{}}
@@ -73,7 +73,7 @@ func NewSpace(starts []int, members []MemberData) *Space {
 			s.tables[m.Digest] = append(s.tables[m.Digest], j)
 		}
 		s.first = append(s.first, len(s.rows))
-		for _, g := range m.Groups {
+		for _, g := range m.Centroids {
 			s.rows, features = append(s.rows, g.Rows), len(g.Means)
 			s.share[j] += g.Rows
 			s.credit = s.credit || g.Scores != nil
@@ -97,9 +97,9 @@ func NewSpace(starts []int, members []MemberData) *Space {
 			end = starts[c+1]
 		}
 		for f := start; f < end; f++ {
-			s.means = append(s.means, s.column(c, func(g Group) float64 { return g.Means[f] }))
+			s.means = append(s.means, s.column(c, func(g Centroid) float64 { return g.Means[f] }))
 		}
-		squares := s.column(c, func(g Group) (sum float64) {
+		squares := s.column(c, func(g Centroid) (sum float64) {
 			for _, x := range g.Means[start:end] {
 				sum += x * x
 			}
@@ -114,17 +114,17 @@ func NewSpace(starts []int, members []MemberData) *Space {
 // haveSameGroups reports whether all members have the same clusters, as when they train on one file. Each then has the
 // same share of the rows near any new row, so no distance is needed.
 func haveSameGroups(members []MemberData) bool {
-	isSame := func(a, b Group) bool { return a.Rows == b.Rows && slices.Equal(a.Means, b.Means) }
+	isSame := func(a, b Centroid) bool { return a.Rows == b.Rows && slices.Equal(a.Means, b.Means) }
 	return !slices.ContainsFunc(members, func(m MemberData) bool {
-		return !slices.Equal(m.Has, members[0].Has) || !slices.EqualFunc(m.Groups, members[0].Groups, isSame)
+		return !slices.Equal(m.Has, members[0].Has) || !slices.EqualFunc(m.Centroids, members[0].Centroids, isSame)
 	})
 }
 
 // column returns value(g) for each group. Groups of a member that lacks column c get the mean of the other groups.
-func (s *Space) column(c int, value func(Group) float64) []float64 {
+func (s *Space) column(c int, value func(Centroid) float64) []float64 {
 	values, sum, rows := make([]float64, len(s.rows)), 0.0, 0.0
 	for j, m := range s.members {
-		for i, g := range m.Groups {
+		for i, g := range m.Centroids {
 			if m.Has[c] {
 				x := value(g)
 				values[s.first[j]+i] = x
@@ -133,7 +133,7 @@ func (s *Space) column(c int, value func(Group) float64) []float64 {
 		}
 	}
 	for j, m := range s.members {
-		for i := range m.Groups {
+		for i := range m.Centroids {
 			if !m.Has[c] {
 				values[s.first[j]+i] = sum / max(rows, 1)
 			}
@@ -221,7 +221,7 @@ func (s *Space) distances(out []float64, row []Cell) {
 func (s *Space) sharesColumn(member int, row []Cell) bool {
 	m := &s.members[member]
 	for c, cell := range row {
-		if len(m.Groups) > 0 && cell.Known && m.Has[c] {
+		if len(m.Centroids) > 0 && cell.Known && m.Has[c] {
 			return true
 		}
 	}
@@ -299,12 +299,12 @@ func (s *Space) countNear(distances []float64) []float64 {
 	return distances
 }
 
-// localCredit returns how well each member predicts near a row: the mean of Group.Scores, weighted by countNear's result.
+// localCredit returns how well each member predicts near a row: the mean of Centroid.Scores, weighted by countNear's result.
 func (s *Space) localCredit(near []float64) []float64 {
 	scores, measured := make([]float64, len(s.members)), make([]float64, len(s.members))
 	for j, m := range s.members {
 		for i, rows := range near[s.first[j]:s.first[j+1]] {
-			for k, r := range m.Groups[i].Scores {
+			for k, r := range m.Centroids[i].Scores {
 				if r >= 0 {
 					scores[k] += rows * r
 					measured[k] += rows

@@ -82,7 +82,7 @@ func TestSimilarityMatchesReference(t *testing.T) {
 		for j, m := range c.Team {
 			members[j].Has = has
 			for i, rows := range m.Rows {
-				members[j].Groups = append(members[j].Groups, weight.Group{Rows: rows, Means: m.Means[i]})
+				members[j].Centroids = append(members[j].Centroids, weight.Centroid{Rows: rows, Means: m.Means[i]})
 			}
 		}
 		questions := make([][]weight.Cell, len(c.Rows))
@@ -105,17 +105,17 @@ func equal(a, b []float64) bool {
 
 // Here the first column is a number, the second has the words red and blue.
 func TestLocateHandlesMissingValuesAndCategories(t *testing.T) {
-	group := func(means ...float64) []weight.Group { return []weight.Group{{Rows: 50, Means: means}} }
+	group := func(means ...float64) []weight.Centroid { return []weight.Centroid{{Rows: 50, Means: means}} }
 	all := []bool{true, true}
 	number := func(x float64) weight.Cell { return weight.Cell{Known: true, Feature: 0, X: x} }
 	word := func(feature int) weight.Cell { return weight.Cell{Known: true, Feature: feature, X: 1} }
-	red := weight.MemberData{Has: all, Groups: group(0.1, 1, 0)}
-	blue := weight.MemberData{Has: all, Groups: group(0.9, 0, 1)}
+	red := weight.MemberData{Has: all, Centroids: group(0.1, 1, 0)}
+	blue := weight.MemberData{Has: all, Centroids: group(0.9, 0, 1)}
 	// Its model was measured on its rows: it is right half as often as that of the other member.
 	measured := func(right ...float64) weight.MemberData {
-		return weight.MemberData{Has: all, Groups: []weight.Group{{Rows: 50, Means: []float64{0.1, 1, 0}, Scores: right}}}
+		return weight.MemberData{Has: all, Centroids: []weight.Centroid{{Rows: 50, Means: []float64{0.1, 1, 0}, Scores: right}}}
 	}
-	onlyWords := weight.MemberData{Has: []bool{false, true}, Groups: group(0, 0, 1)}
+	onlyWords := weight.MemberData{Has: []bool{false, true}, Centroids: group(0, 0, 1)}
 	for _, c := range []struct {
 		what string
 		team []weight.MemberData
@@ -144,8 +144,8 @@ func TestLocateHandlesMissingValuesAndCategories(t *testing.T) {
 }
 
 func TestOwnRowScoreIgnoresTeammateOnlyFeatures(t *testing.T) {
-	mine := weight.MemberData{Has: []bool{true, false}, Groups: []weight.Group{{Rows: 50, Means: []float64{0.5, 0}}}}
-	other := weight.MemberData{Has: []bool{true, true}, Groups: []weight.Group{{Rows: 50, Means: []float64{0.5, 0}}, {Rows: 50, Means: []float64{1, 1}}}}
+	mine := weight.MemberData{Has: []bool{true, false}, Centroids: []weight.Centroid{{Rows: 50, Means: []float64{0.5, 0}}}}
+	other := weight.MemberData{Has: []bool{true, true}, Centroids: []weight.Centroid{{Rows: 50, Means: []float64{0.5, 0}}, {Rows: 50, Means: []float64{1, 1}}}}
 	row := func(a, b float64) []weight.Cell {
 		return []weight.Cell{{Known: true, X: a}, {Known: true, Feature: 1, X: b}}
 	}
@@ -159,8 +159,8 @@ func TestOwnRowScoreIgnoresTeammateOnlyFeatures(t *testing.T) {
 func TestOwnRowIsLeftOutOfItsCentroid(t *testing.T) {
 	place := func(ownMean float64, groups []int) []float64 {
 		has := []bool{true}
-		own := weight.MemberData{Has: has, Groups: []weight.Group{{Rows: 5, Means: []float64{ownMean}}}}
-		other := weight.MemberData{Has: has, Groups: []weight.Group{{Rows: 5, Means: []float64{0.41}}, {Rows: 50, Means: []float64{0.1}}}}
+		own := weight.MemberData{Has: has, Centroids: []weight.Centroid{{Rows: 5, Means: []float64{ownMean}}}}
+		other := weight.MemberData{Has: has, Centroids: []weight.Centroid{{Rows: 5, Means: []float64{0.41}}, {Rows: 50, Means: []float64{0.1}}}}
 		return weight.NewSpace([]int{0}, []weight.MemberData{own, other}).Locate([][]weight.Cell{{{Known: true, X: 0.5}}}, groups)[0].Similarity
 	}
 	if got, want := place(0.66, []int{0}), place(0.7, nil); !equal(got, want) || equal(got, place(0.66, nil)) {
@@ -173,7 +173,7 @@ func TestAHundredthOfTheRowsHasLittleWeight(t *testing.T) {
 	member := func(rows int) weight.MemberData { // all have their rows in the same place
 		p := weight.MemberData{Has: []bool{true, true}, Rows: float64(rows)}
 		for range rows / 5 {
-			p.Groups = append(p.Groups, weight.Group{Rows: 5, Means: []float64{random.Float64(), random.Float64()}})
+			p.Centroids = append(p.Centroids, weight.Centroid{Rows: 5, Means: []float64{random.Float64(), random.Float64()}})
 		}
 		return p
 	}
@@ -184,7 +184,7 @@ func TestAHundredthOfTheRowsHasLittleWeight(t *testing.T) {
 			team = append(team, member(100*few/others))
 		}
 		if random.IntN(3) == 0 {
-			team[1].Groups = nil // this member publishes no groups
+			team[1].Centroids = nil // this member publishes no groups
 		}
 		rows := make([][]weight.Cell, 50)
 		for k := range rows {

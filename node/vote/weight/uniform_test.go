@@ -10,8 +10,8 @@ import (
 )
 
 func TestEqualClustersGiveTheSameLocationWithoutDistances(t *testing.T) {
-	groups := []weight.Group{{Rows: 5, Means: []float64{0.1}}, {Rows: 40, Means: []float64{0.7}}}
-	space := weight.NewSpace([]int{0}, slices.Repeat([]weight.MemberData{{Has: []bool{true}, Groups: groups}}, 3))
+	groups := []weight.Centroid{{Rows: 5, Means: []float64{0.1}}, {Rows: 40, Means: []float64{0.7}}}
+	space := weight.NewSpace([]int{0}, slices.Repeat([]weight.MemberData{{Has: []bool{true}, Centroids: groups}}, 3))
 	flat := func(l weight.Location) []float64 {
 		return slices.Concat(l.Similarity, l.Weights, l.Density, []float64{l.OwnDensity})
 	}

@@ -150,8 +150,8 @@ func (e ValidationSet) Credit(voters, groups int) [][]float64 {
 	return credit
 }
 
-// Answers returns the ensemble's prediction for each row.
-func (e ValidationSet) Answers(f Formula) []vote.Result {
+// EnsemblePredictions returns the ensemble's prediction for each row.
+func (e ValidationSet) EnsemblePredictions(f Formula) []vote.Result {
 	answers := make([]vote.Result, len(e))
 	for k, row := range e {
 		answers[k] = f.Ensemble(row.Ballots())
@@ -162,7 +162,7 @@ func (e ValidationSet) Answers(f Formula) []vote.Result {
 // FitPower returns the Formula.Power with the lowest log loss on e (temperature scaling). With few rows, a penalty keeps the
 // result near DefaultPower.
 func (e ValidationSet) FitPower(labels int, skew float64) float64 {
-	answers := e.Answers(Formula{Labels: labels, Power: DefaultPower, Skew: skew})
+	answers := e.EnsemblePredictions(Formula{Labels: labels, Power: DefaultPower, Skew: skew})
 	best, minLoss := DefaultPower, math.Inf(1)
 	for step := -15.0; step <= 15; step++ {
 		change := math.Pow(1.05, step)

@@ -62,7 +62,7 @@ func TestAlwaysWrongVoterNeverGainsWeight(t *testing.T) {
 				set[k].Votes = append(set[k].Votes, b)
 			}
 		}
-		team := set.Answers(weight.Formula{Labels: labels})
+		team := set.EnsemblePredictions(weight.Formula{Labels: labels})
 		if trust := set.FitWeights(voters); trust[wrong] > 1 || wrong == 0 && set.Compare(team) < 0 {
 			t.Fatalf("voter %d is always wrong, and the trust is %v: %+v", wrong, trust, set)
 		}

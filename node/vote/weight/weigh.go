@@ -69,8 +69,8 @@ func (c Combiner) IsPersonal() bool {
 	return c.Method == api.Auto && c.For != api.ForAnyone && !c.IsFixed
 }
 
-// Anyone returns the ensemble's neutral prediction, in which this node's own vote gets no extra weight.
-func (c Combiner) Anyone(ballots []vote.Ballot) vote.Result {
+// Neutral returns the ensemble's neutral prediction, in which this node's own vote gets no extra weight.
+func (c Combiner) Neutral(ballots []vote.Ballot) vote.Result {
 	switch {
 	case c.IsFixed && isWeightless(ballots): // only an evaluation has votes of excluded members
 		return vote.Result{Label: -1, Shares: make([]float64, c.Labels), Weights: make([]float64, len(ballots))}
@@ -88,7 +88,7 @@ func (c Combiner) Anyone(ballots []vote.Ballot) vote.Result {
 	return result
 }
 
-// Personal shifts the neutral answer towards this node's own vote, if IsPersonal. Pass c.Anyone(ballots) as that answer.
+// Personal shifts the neutral answer towards this node's own vote, if IsPersonal. Pass c.Neutral(ballots) as that answer.
 func (c Combiner) Personal(ballots []vote.Ballot, anyone vote.Result) vote.Result {
 	if !c.IsPersonal() {
 		return anyone
@@ -97,13 +97,13 @@ func (c Combiner) Personal(ballots []vote.Ballot, anyone vote.Result) vote.Resul
 	return c.Personalize(ballots, anyone)
 }
 
-// Count returns the prediction for one row. votes has each voter's ballot or abstention, this node's first.
-func (c Combiner) Count(votes []vote.Ballot) vote.Result {
+// Combine returns the prediction for one row. votes has each voter's ballot or abstention, this node's first.
+func (c Combiner) Combine(votes []vote.Ballot) vote.Result {
 	ballots := vote.WithoutAbstentions(votes)
 	if c.For == api.ForMe && votes[0].Abstain == "" {
 		ballots[0].OwnRowScore = 1
 	}
-	return c.Personal(ballots, c.Anyone(ballots))
+	return c.Personal(ballots, c.Neutral(ballots))
 }
 
 // IsNegligible reports whether a learned weight was set to Negligible, even if it has been normalised since.

@@ -120,7 +120,7 @@ func TestTunnelErrorIsNotReportedAsInvalidLink(t *testing.T) {
 				w.Header().Set("Ngrok-Error-Code", c.header)
 				http.Error(w, c.body, c.status)
 			}))
-			_, err := hiddentest.Take(t.Context(), t.Local.Machine, identity.Link{URL: "http://localhost", Token: new(identity.Token)})
+			_, err := hiddentest.FetchHandOut(t.Context(), t.Local.Machine, identity.Link{URL: "http://localhost", Token: new(identity.Token)})
 			if !strings.Contains(fmt.Sprint(err), c.want) {
 				t.Errorf("got %v, want %q", err, c.want)
 			}

@@ -164,7 +164,7 @@ func (s *scenario) take(p *person) (csv string, ok bool) {
 	}
 	link, _ := identity.ParseLink(p.link)
 	link.URL = p.URL
-	t, err := hiddentest.Take(s.t.Context(), p.Browser.Machine, link)
+	t, err := hiddentest.FetchHandOut(s.t.Context(), p.Browser.Machine, link)
 	if err != nil && p.Runs() && !p.isFull && !p.isJoining {
 		s.broken("a table is not handed out", "%s: %v", p.Name, err)
 	}

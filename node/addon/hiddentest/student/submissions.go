@@ -33,7 +33,7 @@ func startSubmissions(t *team.Team, c Config) *submissions {
 	if c.Taken == nil {
 		return s
 	}
-	card := t.Now().Self.Model.Card()
+	card := t.CurrentView().Self.Model.Card()
 	now := task{c.Taken.Keeper, card.Target, card.Number != nil}
 	text, _ := os.ReadFile(t.Folder.Path(triesFile)) // a missing or damaged file begins an empty history
 	if json.Unmarshal(text, &s.history) != nil {

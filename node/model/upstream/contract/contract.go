@@ -33,13 +33,13 @@ type Reply struct {
 var ErrNoMatch = errors.New("the server returned no prediction")
 
 // Find returns the shape of a reply, and what it selects.
-func (r Reply) Find(d Document) (Shape, Answer, error) {
+func (r Reply) Find(d Document) (Shape, RawPrediction, error) {
 	for _, shape := range r.Shapes {
 		if a, err := shape.Extract(d); !errors.Is(err, ErrNoMatch) {
 			return shape, a, err
 		}
 	}
-	return Shape{}, Answer{}, ErrNoMatch
+	return Shape{}, RawPrediction{}, ErrNoMatch
 }
 
 // Read returns the vote in a reply. Its error may quote the reply.

@@ -55,7 +55,7 @@ func (m Meaning) describe(card ml.Card) string {
 		return "the class (1 or true is " + positive + ")"
 	case m.IsIndex:
 		return "the index of the class"
-	case !card.Predicts():
+	case !card.HasTarget():
 		return ""
 	}
 	return "the class"

@@ -70,7 +70,7 @@ func (in *Input) Convert(v ml.Value, format wire.Format) (any, error) {
 // parsesText reports whether a server that takes this format parses a text itself if it needs a number.
 func parsesText(format wire.Format) bool {
 	switch format.(type) {
-	case wire.Query, wire.Caucus, *wire.Stated:
+	case wire.Query, wire.Caucus, *wire.CurlFormat:
 		return true
 	}
 	return false
@@ -109,7 +109,7 @@ func hasCategory(c ml.Column, cell string) bool {
 func withoutMarkers(b wire.Batch, columns []ml.Column) (_ wire.Batch, ok bool) {
 	row := slices.Clone(b.Rows[0])
 	for j, c := range columns[:min(len(columns), len(row))] {
-		if text, isText := row[j].(string); isText && !c.Text && table.IsUnknown(text) {
+		if text, isText := row[j].(string); isText && !c.Text && table.IsMissingNumber(text) {
 			row[j], ok = nil, true
 		}
 	}

@@ -32,7 +32,7 @@ type Single struct {
 }
 
 // Vote converts an answer to a class or a number, whichever the card predicts. Its error may quote the answer.
-func (m Meaning) Vote(a Answer, card ml.Card) (p ml.Prediction, err error) {
+func (m Meaning) Vote(a RawPrediction, card ml.Card) (p ml.Prediction, err error) {
 	switch {
 	case card.Number != nil:
 		p.Number, err = m.number(a)
@@ -59,7 +59,7 @@ func (class unmappedClassError) Error() string {
 	return fmt.Sprintf("the server returned %s, %v. It must list every value, even as %[1]s=%[1]s", string(class), errUnmapped)
 }
 
-func (m Meaning) number(a Answer) (float64, error) {
+func (m Meaning) number(a RawPrediction) (float64, error) {
 	if a.Label == "" && a.Named != nil {
 		return 0, fmt.Errorf("the server returned numbers for %.100s", namesOf(a))
 	}
@@ -73,7 +73,7 @@ func (m Meaning) number(a Answer) (float64, error) {
 	return x, err
 }
 
-func namesOf(a Answer) string { return strings.Join(slices.Sorted(maps.Keys(a.Named)), ", ") }
+func namesOf(a RawPrediction) string { return strings.Join(slices.Sorted(maps.Keys(a.Named)), ", ") }
 
 // positive returns the index of m.Positive among two classes, or -1.
 func (m Meaning) positive(classes []string) int {
@@ -103,7 +103,7 @@ func spread(x float64, class, n int) []float64 {
 	return probabilities
 }
 
-func (m Meaning) class(a Answer, classes []string) (ml.Prediction, error) {
+func (m Meaning) class(a RawPrediction, classes []string) (ml.Prediction, error) {
 	p := ml.Prediction{Label: m.classOf(a.Label, classes)}
 	if p.Label < 0 && m.Values == nil && len(classes) == 2 && a.IsFraction() {
 		return m.fromProbability(a.Label, 1, classes)
@@ -136,7 +136,7 @@ func (m Meaning) class(a Answer, classes []string) (ml.Prediction, error) {
 }
 
 // IsFraction reports whether the prediction is a number strictly between 0 and 1.
-func (a Answer) IsFraction() bool {
+func (a RawPrediction) IsFraction() bool {
 	x, err := strconv.ParseFloat(a.Label, 64)
 	return err == nil && x > 0 && x < 1
 }
@@ -174,7 +174,7 @@ func (m Meaning) classAt(i int, classes []string) int {
 }
 
 // scores returns the answer's probabilities in the order of the classes, or nil if they do not match these.
-func (m Meaning) scores(a Answer, predicted int, classes []string) []float64 {
+func (m Meaning) scores(a RawPrediction, predicted int, classes []string) []float64 {
 	if len(a.Scores) == 1 && len(classes) > 1 {
 		return m.Single.probabilities(a.Scores[0], predicted, classes)
 	}

@@ -66,7 +66,7 @@ func (s Settings) Flags() string {
 // Check returns an error if a stated meaning does not suit the task of a card.
 func (m Meaning) Check(card ml.Card) error {
 	switch {
-	case m.Values == nil && m.Scale == 0, !card.Predicts():
+	case m.Values == nil && m.Scale == 0, !card.HasTarget():
 		return nil
 	case card.Number != nil:
 		const text = "--reply-values is for classes, but %s is a number. Remove it, or add --as labels"

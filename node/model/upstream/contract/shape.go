@@ -19,8 +19,8 @@ type Shape struct {
 	Meaning
 }
 
-// An Answer holds the values that a shape has selected from a reply.
-type Answer struct {
+// A RawPrediction holds the values that a shape has selected from a reply.
+type RawPrediction struct {
 	Label   string             // the prediction: a class, a class index or a number
 	IsText  bool               // the prediction was not a JSON number, so it may have separators
 	Scores  []float64          // the probabilities, if they have no names
@@ -29,21 +29,21 @@ type Answer struct {
 }
 
 // Extract returns what the shape selects, or ErrNoMatch, or the server's own error.
-func (s Shape) Extract(d Document) (Answer, error) {
+func (s Shape) Extract(d Document) (RawPrediction, error) {
 	for _, selector := range s.Errors {
 		if problem := selector.first(d); wire.IsProblem(problem) {
-			return Answer{}, fmt.Errorf("the server says: %.200s", wire.ToJSON(problem))
+			return RawPrediction{}, fmt.Errorf("the server says: %.200s", wire.ToJSON(problem))
 		}
 	}
 	value := s.Prediction.first(d)
-	a := Answer{Label: Scalar(value), Trained: s.Trained.first(d) == true}
+	a := RawPrediction{Label: Scalar(value), Trained: s.Trained.first(d) == true}
 	_, a.IsText = value.(string)
 	if a.Label == "" && !s.Prediction.IsZero() {
-		return Answer{}, ErrNoMatch
+		return RawPrediction{}, ErrNoMatch
 	}
 	a.Scores, a.Named = s.probabilities(d)
 	if a.Label == "" && a.Scores == nil && a.Named == nil {
-		return Answer{}, ErrNoMatch
+		return RawPrediction{}, ErrNoMatch
 	}
 	return a, nil
 }

@@ -109,7 +109,7 @@ func (p *parser) multipart(fields []formField, boundary string) (parts []part) {
 	return append(parts, part{text: "--" + boundary + "--\r\n"})
 }
 
-func imagePart(at position) part { return part{feature: ml.PictureColumn().Name, position: at} }
+func imagePart(at position) part { return part{feature: ml.ImageColumn().Name, position: at} }
 
 // ImageName returns a file name for an upload. It has the right extension, because apps check it. It is random because
 // many apps save an upload under its name, so concurrent requests with one name would overwrite each other.

@@ -102,7 +102,7 @@ func (d *detector) mayBeStatus(r *reading) bool {
 	if r.rank != vague || r.varies() || d.hasClassNames(r) {
 		return false
 	}
-	return !d.Card.Predicts() || slices.Contains(statusValues, r.labels()[0])
+	return !d.Card.HasTarget() || slices.Contains(statusValues, r.labels()[0])
 }
 
 // isRival reports whether r, which gives other votes than best, could as well be the prediction.

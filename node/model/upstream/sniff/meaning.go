@@ -79,7 +79,7 @@ func mayBeIndexes(numbers []float64, classes []string) bool {
 // mayChangeMeaning reports whether more samples could make interpret or startsWithLabel decide otherwise.
 func (d *detector) mayChangeMeaning(r *reading) bool {
 	classes, numbers := d.Card.Labels, r.numbers()
-	mayBePair := every(present(r.answers), func(a contract.Answer) bool {
+	mayBePair := every(present(r.answers), func(a contract.RawPrediction) bool {
 		return a.Label == "" && len(a.Scores) == 2 && isWhole(a.Scores[0])
 	})
 	mayBePercent := r.Scale == 1 && d.Stated.Scale == 0

@@ -30,7 +30,7 @@ func (d *detector) asProbabilities(p place) *reading {
 }
 
 func addsUp(r *reading) bool {
-	return every(present(r.answers), func(a contract.Answer) bool {
+	return every(present(r.answers), func(a contract.RawPrediction) bool {
 		return a.Named == nil || contract.Normalize(slices.Collect(maps.Values(a.Named))) != nil
 	})
 }
@@ -147,7 +147,7 @@ func namesIn(value any) (names []string) {
 	seen := map[string]bool{"": true}
 	for _, item := range list {
 		name := contract.Scalar(item)
-		if seen[name] || len(list) < 2 || (contract.Answer{Label: name}).IsFraction() {
+		if seen[name] || len(list) < 2 || (contract.RawPrediction{Label: name}).IsFraction() {
 			return nil
 		}
 		seen[name] = true

@@ -200,7 +200,7 @@ func (d *detector) arrange(members []member) (all []*reading) {
 
 // mayReplace reports whether r may be the prediction, although a field with a better name has no votes.
 func (d *detector) mayReplace(r, misfit *reading) bool {
-	isForDisplay := every(present(misfit.answers), func(a contract.Answer) bool { return a.IsText })
+	isForDisplay := every(present(misfit.answers), func(a contract.RawPrediction) bool { return a.IsText })
 	isStatus := r.rank != explicit && misfit.varies() && !r.varies()
 	misfitIsStatus := misfit.rank == vague && !misfit.varies()
 	isDecision := d.Card.Number == nil && r.varies() && !d.isScore(r)

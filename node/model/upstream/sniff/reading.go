@@ -21,14 +21,14 @@ type reading struct {
 	problem    string // what the owner must state before this reading can vote
 	warning    string
 
-	answers []*contract.Answer // for each sample; nil if it lacks the field
-	votes   []*ml.Prediction   // for each sample; nil if it is no vote
-	err     error              // of the first sample that is no vote
+	answers []*contract.RawPrediction // for each sample; nil if it lacks the field
+	votes   []*ml.Prediction          // for each sample; nil if it is no vote
+	err     error                     // of the first sample that is no vote
 }
 
 // evaluate applies r to the samples, and returns it.
 func (d *detector) evaluate(r *reading) *reading {
-	r.answers = make([]*contract.Answer, len(d.documents))
+	r.answers = make([]*contract.RawPrediction, len(d.documents))
 	r.votes = make([]*ml.Prediction, len(d.documents))
 	r.err = nil
 	for i, document := range d.documents {
@@ -37,7 +37,7 @@ func (d *detector) evaluate(r *reading) *reading {
 		if err == nil {
 			r.answers[i] = &a
 		}
-		if err == nil && d.Card.Predicts() {
+		if err == nil && d.Card.HasTarget() {
 			p, err = r.Vote(a, d.Card)
 		}
 		if err == nil {
@@ -126,7 +126,7 @@ func (d *detector) isScore(r *reading) bool {
 
 // hasClassNames reports whether all values are words that name a class.
 func (d *detector) hasClassNames(r *reading) bool {
-	return every(present(r.answers), func(a contract.Answer) bool {
+	return every(present(r.answers), func(a contract.RawPrediction) bool {
 		return a.IsText && !contract.IsNumber(a.Label) && contract.OnlyMatch(d.Card.Labels, a.Label, strings.ToLower) >= 0
 	})
 }

@@ -153,7 +153,7 @@ func TestClassificationReplyShapesAreParsed(t *testing.T) {
 }
 
 func TestRepliesThatDependOnTheCard(t *testing.T) {
-	pictures := ml.Card{Labels: []string{"cat", "dog"}, Columns: []ml.Column{ml.PictureColumn()}}
+	pictures := ml.Card{Labels: []string{"cat", "dog"}, Columns: []ml.Column{ml.ImageColumn()}}
 	for _, c := range []struct {
 		card        ml.Card
 		reply, want string
@@ -206,7 +206,7 @@ func TestARegressionHasNoProbabilities(t *testing.T) {
 	}
 }
 
-func readOutputs(card ml.Card, values, firstName, secondName string) (contract.Answer, error) {
+func readOutputs(card ml.Card, values, firstName, secondName string) (contract.RawPrediction, error) {
 	e := evidence(card, `{"data":`+values+`}`)
 	e.Samples[0].Reply.Outputs = []wire.Output{{Name: firstName}, {Name: secondName}}
 	result, _ := Detect(e) // Find then fails too

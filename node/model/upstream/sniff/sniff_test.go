@@ -26,7 +26,7 @@ func labelled(card ml.Card, replies [2]string, targets string) Evidence {
 	e := evidence(card, slices.Repeat(replies[:], 20)...)
 	e.HasTable = true
 	for i := range e.Samples {
-		target, _ := contract.Meaning{}.Vote(contract.Answer{Label: strings.Fields(targets)[i%2]}, card)
+		target, _ := contract.Meaning{}.Vote(contract.RawPrediction{Label: strings.Fields(targets)[i%2]}, card)
 		e.Samples[i].Target = &target
 	}
 	return e

@@ -122,7 +122,7 @@ func (d *detector) isRivalSuggestion(s Suggestion, earlier []Suggestion) bool {
 }
 
 func (d *detector) agree(a, b Suggestion) bool {
-	if !d.Card.Predicts() || a.reading.Values == nil && a.ToDo != "" {
+	if !d.Card.HasTarget() || a.reading.Values == nil && a.ToDo != "" {
 		return slices.Equal(a.Examples, b.Examples)
 	}
 	return d.isScore(a.reading) == d.isScore(b.reading) && !a.reading.disagreesWith(b.reading)

@@ -152,7 +152,7 @@ func withDeadline(ctx context.Context) (context.Context, context.CancelFunc) {
 	if _, limited := ctx.Deadline(); limited {
 		return ctx, func() {}
 	}
-	if IsPatient(ctx) {
+	if WaitsOutRateLimit(ctx) {
 		return context.WithTimeout(ctx, time.Minute+RateLimitWait)
 	}
 	return context.WithTimeout(ctx, time.Minute)

@@ -19,27 +19,27 @@ const (
 
 type patientKey struct{}
 
-// Patiently returns a context whose requests wait out a rate limit for a minute, as far as their deadline allows.
+// WithRateLimitWait returns a context whose requests wait out a rate limit for a minute, as far as their deadline allows.
 // onWait gets the server's host when it begins to refuse, at most twice a minute.
-func Patiently(ctx context.Context, onWait func(host string)) context.Context {
+func WithRateLimitWait(ctx context.Context, onWait func(host string)) context.Context {
 	return context.WithValue(ctx, patientKey{}, onWait)
 }
 
-// IsPatient reports whether ctx comes from Patiently.
-func IsPatient(ctx context.Context) bool { return ctx.Value(patientKey{}) != nil }
+// WaitsOutRateLimit reports whether ctx comes from WithRateLimitWait.
+func WaitsOutRateLimit(ctx context.Context) bool { return ctx.Value(patientKey{}) != nil }
 
-// PatientIfTimeAllows applies Patiently if the caller waits longer than any request does by default, as for a file.
+// WithRateLimitWaitIfTime applies WithRateLimitWait if the caller waits longer than any request does by default, as for a file.
 // Teammates before 0.9.0 send no deadline, so their batches count as files.
-func PatientIfTimeAllows(ctx context.Context, rows int) context.Context {
+func WithRateLimitWaitIfTime(ctx context.Context, rows int) context.Context {
 	deadline := queue.Deadline(ctx)
 	hasTime := time.Until(deadline) > rateWindow/2
 	if deadline.IsZero() {
 		hasTime = rows > 1
 	}
-	if !hasTime || IsPatient(ctx) {
+	if !hasTime || WaitsOutRateLimit(ctx) {
 		return ctx
 	}
-	return Patiently(ctx, func(string) {})
+	return WithRateLimitWait(ctx, func(string) {})
 }
 
 // A rateLimit is shared by the patient requests to one server. So they wait for one minute together, and take turns to

@@ -52,7 +52,7 @@ func TestPatientRequestsWaitOutARateLimitTogether(t *testing.T) {
 				var limit rateLimit
 				var group errgroup.Group
 				group.SetLimit(MaxConcurrent)
-				patient := PatientIfTimeAllows(ctx, rows)
+				patient := WithRateLimitWaitIfTime(ctx, rows)
 				for range rows {
 					group.Go(func() error { return limit.retry(patient, "", ask) })
 				}
@@ -70,7 +70,7 @@ func TestPatientRequestsWaitOutARateLimitTogether(t *testing.T) {
 func TestARequestWithADefaultTimeoutIsNotPatient(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
-	if IsPatient(PatientIfTimeAllows(ctx, 1)) || IsPatient(PatientIfTimeAllows(t.Context(), 1)) {
+	if WaitsOutRateLimit(WithRateLimitWaitIfTime(ctx, 1)) || WaitsOutRateLimit(WithRateLimitWaitIfTime(t.Context(), 1)) {
 		t.Error("a single row would wait for a minute")
 	}
 }

@@ -15,9 +15,9 @@ import (
 
 const maxRedirects = 5
 
-// Stated is the format of a request that the app's owner gave as a curl command. The app may be behind a login, so its
+// CurlFormat is the format of a request that the app's owner gave as a curl command. The app may be behind a login, so its
 // errors have only the status of a reply, and never its text.
-type Stated struct {
+type CurlFormat struct {
 	flask
 	template *curl.Template
 	features []string
@@ -28,13 +28,13 @@ type Stated struct {
 	repliesDirectly atomic.Bool
 }
 
-// NewStated returns the format for a template. A row has one value for each of its features.
-func NewStated(t *curl.Template) *Stated {
-	return &Stated{template: t, features: t.Features(), turn: semaphore.NewWeighted(1)}
+// NewCurlFormat returns the format for a template. A row has one value for each of its features.
+func NewCurlFormat(t *curl.Template) *CurlFormat {
+	return &CurlFormat{template: t, features: t.Features(), turn: semaphore.NewWeighted(1)}
 }
 
 // Ask implements Format.
-func (s *Stated) Ask(ctx context.Context, base Endpoint, b Batch) ([]Reply, error) {
+func (s *CurlFormat) Ask(ctx context.Context, base Endpoint, b Batch) ([]Reply, error) {
 	values := map[string]string{}
 	for j, name := range s.features {
 		values[name] = TextOf(b.Rows[0][j])

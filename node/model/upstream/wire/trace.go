@@ -13,7 +13,7 @@ import (
 
 // A Trace records the first request and the last response for one row. Only the app's owner may see it.
 type Trace struct {
-	Request  curl.Request // without the secrets of a Stated request
+	Request  curl.Request // without the secrets of a CurlFormat request
 	Status   int
 	Reply    Reply
 	Requests int // with redirects and retries
