@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"image"
 	"image/png"
+	"maps"
 	"math"
 	"net/http"
 	"net/http/httptest"
@@ -17,6 +18,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/cluster/ledger"
 	"caucus/cluster/state"
 	"caucus/internal/settings"
 	"caucus/ml"
@@ -25,6 +27,7 @@ import (
 	"caucus/node"
 	"caucus/node/addon/pack"
 	"caucus/node/api"
+	"caucus/node/team"
 	"caucus/tests/program"
 )
 
@@ -78,6 +81,10 @@ var releases = []release{
 	},
 	{
 		version: "0.9.0", models: 15, model: "queen-linear", settings: map[settings.Key]string{"groups": "6", "drop": "keeper,frames"},
+		row: `{"mass": 36, "site": "forest"}`, labelled: 24, tested: 24, right: 21, hidden: "rooftop", told: "meadow",
+	},
+	{
+		version: "0.10.0", models: 15, model: "queen-linear", settings: map[settings.Key]string{"groups": "6", "drop": "keeper,frames"},
 		row: `{"mass": 36, "site": "forest"}`, labelled: 24, tested: 24, right: 21, hidden: "rooftop", told: "meadow",
 	},
 }
@@ -175,12 +182,12 @@ func (r release) checkTeam(t *testing.T) {
 
 func (r release) checkPack(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
-	team := must(pack.Read(must(os.ReadFile(r.path("team.caucus")))))
-	n := must(node.Start(t.Context(), node.Config{Model: team, Listen: "127.0.0.1:0"}))
+	packed := must(pack.Read(must(os.ReadFile(r.path("team.caucus")))))
+	n := must(node.Start(t.Context(), node.Config{Model: packed, Listen: "127.0.0.1:0"}))
 	defer n.Close()
 	got, want := r.predict(t, n.URL()), stored[api.Predictions](r.path("team.json"))
-	if !slices.Equal(got.Labels, want.Labels) || len(team.View().Voters) != 2 {
-		t.Errorf("%d members say %q, want 2 that say %q", len(team.View().Voters), got.Labels, want.Labels)
+	if !slices.Equal(got.Labels, want.Labels) || len(packed.View().Voters) != 2 {
+		t.Errorf("%d members say %q, want 2 that say %q", len(packed.View().Voters), got.Labels, want.Labels)
 	}
 	if card := fmt.Sprint(must(api.NewClient(n.URL(), "").Card(t.Context()))); !strings.Contains(card, r.told) || strings.Contains(card, r.hidden) {
 		t.Errorf("a stranger should see only the common words: %s", card)
@@ -188,14 +195,114 @@ func (r release) checkPack(t *testing.T) {
 }
 
 func TestStoredPackWithFixedWeights(t *testing.T) {
+	for _, r := range []release{{version: "0.9.0"}, {version: "0.10.0"}} {
+		t.Run(r.version, r.checkFixedWeights)
+	}
+}
+
+func (r release) checkFixedWeights(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
-	r := release{version: "0.9.0"}
-	team := must(pack.Read(must(os.ReadFile(r.path("weighted.caucus")))))
-	n := must(node.Start(t.Context(), node.Config{Model: team, Listen: "127.0.0.1:0"}))
+	packed := must(pack.Read(must(os.ReadFile(r.path("weighted.caucus")))))
+	n := must(node.Start(t.Context(), node.Config{Model: packed, Listen: "127.0.0.1:0"}))
 	defer n.Close()
 	got, want := r.predict(t, n.URL()), stored[api.Predictions](r.path("weighted.json"))
 	if !slices.EqualFunc(slices.Concat(got.Probabilities...), slices.Concat(want.Probabilities...), near) {
 		t.Errorf("got %v, want %v", got.Probabilities, want.Probabilities)
+	}
+}
+
+// format10 is the first release with the files and fields of that format.
+var format10 = release{version: "0.10.0"}
+
+func TestStoredSettingsKeepTheirSources(t *testing.T) {
+	for _, c := range []struct {
+		node   string
+		source settings.Source
+		values map[settings.Key]string
+	}{
+		{"dana", settings.FromFlag, map[settings.Key]string{"drop": "frames", "model": "linear"}},
+		{"dana", settings.FromSet, map[settings.Key]string{"person": "keeper", "here": "true", "weights": "dana=1,eli=3"}},
+		{"jo", settings.FromInvitation, map[settings.Key]string{"members-only": "true"}},
+		{"nora", settings.FromShare, map[settings.Key]string{"drop": "keeper", "groups": "8", "here": "true", "members-only": "true"}},
+	} {
+		t.Run(c.node+" "+string(c.source), func(t *testing.T) {
+			last := settings.ReadLast(format10.path("state/nodes/" + c.node))
+			for k, want := range c.values {
+				if got, source := last.Effective.Text(k), last.Effective.Source(k); got != want || source != c.source {
+					t.Errorf("--%s is %q from %q, want %q", k, got, source, want)
+				}
+			}
+			if isNotebook := c.source == settings.FromShare; last.WasServed() == isNotebook {
+				t.Errorf("WasServed is %t", last.WasServed())
+			}
+		})
+	}
+}
+
+func TestStoredJoinIsStillPending(t *testing.T) {
+	folder := format10.path("state/nodes/jo")
+	if links := settings.ReadLast(folder).Joining; len(links) != 1 || !strings.Contains(links[0], ":5746/#join=") {
+		t.Errorf("she is joining %q", links)
+	}
+	if before := settings.ReadBeforeJoin(folder); before.Joining != nil || before.Effective.MembersOnly {
+		t.Errorf("before the join, she had %+v", before.Record)
+	}
+}
+
+func TestStoredMembershipRecords(t *testing.T) {
+	records := stored[struct {
+		Rotations  ledger.Chain
+		Departures ledger.Departures
+	}](format10.path("state/nodes/dana/membership.json"))
+	dana := must(state.Peek(format10.path("state/nodes/dana")))
+	ida := must(state.Peek(format10.path("state/nodes/ida")))
+	removal := records.Rotations.Head()
+	if !records.Rotations.IsValid() || removal.Author != dana.Key.ID() || len(removal.Removed) != 1 {
+		t.Errorf("dana should have removed one member: %+v", removal.Terms)
+	}
+	if removal.Replaces != ledger.IDOf(ida.Token) || removal.Token != ledger.IDOf(dana.Token) || removal.Number != 1 {
+		t.Errorf("dana's token should replace ida's: %+v", removal.Terms)
+	}
+	names := removal.Stays
+	if got := slices.Sorted(maps.Values(names)); !slices.Equal(got, []string{"dana", "eli", "gus", "hal", "ida"}) {
+		t.Errorf("the removal keeps %q", got)
+	}
+	var got []string
+	for _, d := range records.Departures {
+		got = append(got, fmt.Sprintf("%d: %s by %s", d.Serial, names[d.Member], names[d.Author]))
+		if d.Team == "" || d.Team != removal.Seal || !records.Departures.IsGone(d.Member) {
+			t.Errorf("%+v should be a departure from the team %q", d.Status, removal.Seal)
+		}
+	}
+	if want := []string{"1: gus by gus", "2: hal by dana"}; !slices.Equal(got, want) {
+		t.Errorf("the departures are %q, want %q", got, want)
+	}
+}
+
+func TestStoredAuditVerdict(t *testing.T) {
+	file := format10.path("state/nodes/ida/worth.json")
+	learned := stored[struct{ Trust team.LearnedWeights }](file).Trust
+	if len(learned.Verdicts) != 1 || !contains(asJSON(learned), stored[map[string]any](file)["trust"]) {
+		t.Errorf("%s has lost a field: %+v", file, learned)
+	}
+}
+
+func TestStoredCardOfAnUnfitModel(t *testing.T) {
+	var unfit []string
+	for _, saved := range stored[map[string]struct{ Card team.Card }](format10.path("state/nodes/ola/cards.json")) {
+		if saved.Card.LeakCheck.IsUnfit {
+			unfit = append(unfit, saved.Card.Kind)
+		}
+	}
+	if !slices.Equal(unfit, []string{"LogisticRegression"}) {
+		t.Errorf("the unfit models are %q", unfit)
+	}
+}
+
+func TestStoredModelKeepsItsRowOrderWarning(t *testing.T) {
+	file := must(os.ReadFile(format10.path("autocorrelated.caucus")))
+	if !must(train.Load(bytes.NewReader(file))).IsAutocorrelated() {
+		t.Error("the warning is lost")
 	}
 }
 
@@ -212,8 +319,8 @@ func TestEveryReleaseHasStoredFiles(t *testing.T) {
 // A pack of 0.3.0 does not say which words are rare, so only its owner sees them.
 func TestOldPackShowsCategoriesOnlyToOwner(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
-	team := must(pack.Read(must(os.ReadFile("tests/testdata/0.3.0/team.caucus"))))
-	n := must(node.Start(t.Context(), node.Config{Model: team, Listen: "127.0.0.1:0"}))
+	packed := must(pack.Read(must(os.ReadFile("tests/testdata/0.3.0/team.caucus"))))
+	n := must(node.Start(t.Context(), node.Config{Model: packed, Listen: "127.0.0.1:0"}))
 	defer n.Close()
 	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
 	for password, sees := range map[string]bool{"": false, password: true} {

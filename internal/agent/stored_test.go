@@ -25,35 +25,74 @@ func (p *person) readStored(release, file string) string {
 
 // resumeStored starts a node that a release has stored, with its teammates offline. It also returns the lines of its table.
 func resumeStored(t *simulation.T, release, name, table string) (p *person, lines []string) {
-	p = newPerson(t, name)
-	folder := filepath.Join("state", "nodes", name)
-	p.check(os.CopyFS(p.folder(), os.DirFS(filepath.Join(storedReleases, release, folder))))
-	replace := func(file, pattern, with string) {
-		text := regexp.MustCompile(pattern).ReplaceAllLiteralString(p.readStored(release, filepath.Join(folder, file)), with)
-		p.check(os.WriteFile(filepath.Join(p.folder(), file), []byte(text), 0o600))
-	}
-	nobody := t.Local.Serve(fmt.Sprint(t.Local.Address(), ":80"), http.NotFoundHandler())
-	lines = strings.Split(strings.TrimSpace(p.readStored(release, table)), "\n")
-	replace("members.json", `http://[\d.:]+`, nobody)
-	replace("serve.yaml", table, p.write(table, lines))
+	p, lines = copyStored(t, release, name, table)
 	return p.serve(), lines
 }
 
-func TestAdministratorStateOfRelease090SurvivesUpgrade(t *testing.T) {
-	simulation.Run(t, func(t *simulation.T) {
-		dana, _ := resumeStored(t, "0.9.0", "dana", "visits.csv")
-		var want api.Consensus
-		dana.check(json.Unmarshal([]byte(dana.readStored("0.9.0", "dana.json")), &want))
-		for range 2 { // the second start reads what this release has written
-			dana.has(dana.send("GET /settings", ""),
-				`"here":true`, `"members-only":true`, `"person":"keeper"`, `"drop":\["frames"\]`, `"trust":\["eli"\]`)
-			dana.has(dana.send("GET /members", ""), `"admin":{[^}]*"dana"`, `"removals":\[[^\]]*"fay"`)
-			got := replyOf[api.Consensus](dana, "GET /consensus?mass=36&site=forest", "")
-			if !maps.Equal(got.Shares, want.Shares) {
-				t.Errorf("got %+v, want %+v", got, want)
+// copyStored is resumeStored without the start.
+func copyStored(t *simulation.T, release, name, table string) (p *person, lines []string) {
+	p = newPerson(t, name)
+	p.check(os.CopyFS(p.folder(), os.DirFS(filepath.Join(storedReleases, release, "state", "nodes", name))))
+	nobody := t.Local.Serve(fmt.Sprint(t.Local.Address(), ":0"), http.NotFoundHandler())
+	lines = strings.Split(strings.TrimSpace(p.readStored(release, table)), "\n")
+	p.editState("members.json", `http://[\d.:]+`, nobody)
+	p.editState("serve.yaml", table, p.write(table, lines))
+	return p, lines
+}
+
+// editState replaces a pattern in a file of the state directory.
+func (p *person) editState(file, pattern, with string) {
+	path := filepath.Join(p.folder(), file)
+	text, err := os.ReadFile(path)
+	p.check(err)
+	p.has(string(text), pattern)
+	p.check(os.WriteFile(path, regexp.MustCompile(pattern).ReplaceAllLiteral(text, []byte(with)), 0o600))
+}
+
+// wantStoredShares checks that dana's ensemble predicts what it did in a release.
+func (p *person) wantStoredShares(release string) {
+	p.Helper()
+	var want api.Consensus
+	p.check(json.Unmarshal([]byte(p.readStored(release, "dana.json")), &want))
+	if got := replyOf[api.Consensus](p, "GET /consensus?mass=36&site=forest", ""); !maps.Equal(got.Shares, want.Shares) {
+		p.Errorf("got %+v, want %+v", got, want)
+	}
+}
+
+func TestAStoredAdministratorKeepsHerDecisions(t *testing.T) {
+	for _, release := range []string{"0.9.0", "0.10.0"} {
+		simulation.RunCase(t, release, func(t *simulation.T) {
+			dana, _ := resumeStored(t, release, "dana", "visits.csv")
+			for range 2 { // the second start reads what this release has written
+				dana.has(dana.send("GET /settings", ""),
+					`"here":true`, `"members-only":true`, `"person":"keeper"`, `"drop":\["frames"\]`, `"trust":\["eli"\]`)
+				dana.has(dana.send("GET /members", ""), `"admin":{[^}]*"dana"`, `"removals":\[[^\]]*"fay"`)
+				dana.wantStoredShares(release)
+				dana.serve()
 			}
-			dana.serve()
+			dana.serve("--here=false").has(dana.send("GET /labels", ""), `"used":24`, `"withheld":24`)
+		})
+	}
+}
+
+func TestAStoredWeightFollowsARenamedMember(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		dana, _ := copyStored(t, "0.10.0", "dana", "visits.csv")
+		dana.editState("members.json", `"eli"`, `"elias"`)
+		dana.serve().has(dana.send("GET /members", ""), `"name":"elias"`)
+		dana.wantStoredShares("0.10.0")
+	})
+}
+
+func TestAStoredMemberCatchesUpOnAStoredRemoval(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		dana, _ := resumeStored(t, "0.10.0", "dana", "visits.csv")
+		ida, _ := copyStored(t, "0.10.0", "ida", "ida.csv")
+		ida.editState("members.json", `http://[\d.:]+`, dana.address())
+		if *ida.link().Token == *dana.link().Token {
+			t.Fatal("ida should have the old token")
 		}
-		dana.serve("--here=false").has(dana.send("GET /labels", ""), `"used":24`, `"withheld":24`)
+		ida.serve().until("ida has the new token", func() bool { return *ida.link().Token == *dana.link().Token })
+		dana.eventually("GET /members", `"name":"ida"[^}]*"state":"online"`)
 	})
 }

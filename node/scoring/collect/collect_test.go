@@ -4,6 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"reflect"
 	"testing"
 	"time"
 
@@ -87,5 +91,48 @@ func TestCollect(t *testing.T) {
 		if got != c.want {
 			t.Errorf("%s: got %s, want %s", name, got, c.want)
 		}
+	}
+}
+
+// Gob matches fields by name, so a cache with a renamed field would lose its value between Load and Save.
+func TestStoredVotesSurviveLoadAndSave(t *testing.T) {
+	// These types have the names in the files of release 0.10.0. Never rename their fields.
+	type source struct {
+		ID, Set string
+	}
+	type record struct {
+		Model   uint64
+		Version uint32
+		Votes   map[uint64]struct {
+			Label         int
+			Probabilities []float64
+		}
+	}
+	const fay = "fuedmhitwfwowkfoujlrheb775fpsd62"
+	root := t.TempDir()
+	if err := os.CopyFS(filepath.Join(root, "ida"), os.DirFS("../../../tests/testdata/0.10.0/state/nodes/ida")); err != nil {
+		t.Fatal(err)
+	}
+	folder, err := state.OpenFolder(root, "ida")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer folder.Close()
+	var want, got map[source]record
+	if !collect.Load(folder, "votes.gob", &want) {
+		t.Fatal("the stored votes cannot be read")
+	}
+	maps.DeleteFunc(want, func(from source, _ record) bool { return from.ID == fay })
+
+	var cache collect.Cache
+	cache.Load(folder)
+	if err := os.Remove(folder.Path("votes.gob")); err != nil {
+		t.Fatal(err)
+	}
+	if err := cache.Save(folder, func(id identity.ID) bool { return id != fay }); err != nil { // it writes only after a change
+		t.Fatal(err)
+	}
+	if !collect.Load(folder, "votes.gob", &got) || len(got) == 0 || !reflect.DeepEqual(got, want) {
+		t.Errorf("got %v\nwant %v", got, want)
 	}
 }

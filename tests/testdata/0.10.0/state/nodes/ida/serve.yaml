@@ -1,0 +1,5 @@
+data: ida.csv
+drop: keeper,frames
+label: queen
+model: bayes
+name: ida
