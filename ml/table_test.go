@@ -12,6 +12,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
+	_ "caucus/ml/tablefile/xlsxfile"
 	"caucus/ml/train"
 )
 

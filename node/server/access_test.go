@@ -1,17 +1,42 @@
 package server_test
 
 import (
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"testing"
 
 	"github.com/gin-gonic/gin"
 
+	"caucus/cluster"
+	"caucus/cluster/state"
 	"caucus/node/server"
 	"caucus/node/team"
+	"caucus/tests/simulation"
 )
 
-func TestAccessRules(t *testing.T) {
+// newTeam returns a team of one member, for a server without a node.
+func newTeam(t *simulation.T) *team.Team {
+	folder, err := state.OpenFolder(t.TempDir(), "ana")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { folder.Close() })
+	log, noURL := slog.New(slog.DiscardHandler), func() string { return "" }
+	c, err := cluster.New(cluster.Config{Machine: t.Local.Machine, Folder: folder, Local: noURL, Public: noURL, Log: log})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { c.Close() })
+	alone := team.New(c, folder, log, survival{}, team.Card{})
+	t.Cleanup(func() { alone.Close() })
+	return alone
+}
+
+func TestAccessRules(t *testing.T) { simulation.Run(t, testAccessRules) }
+
+func testAccessRules(t *simulation.T) {
+	alone := newTeam(t)
 	var none server.Access
 	for name, c := range map[string]struct {
 		access          server.Access
@@ -27,7 +52,7 @@ func TestAccessRules(t *testing.T) {
 		"owner":                    {server.Owner, false, 401, 200},
 		"owner on another machine": {server.LocalOwner, false, 401, 403},
 	} {
-		s := &server.Server{Team: &team.Team{}, Password: func() string { return "secret" }}
+		s := &server.Server{Team: alone, Password: func() string { return "secret" }}
 		s.MembersOnly = c.membersOnly
 		s.Setup.Change = func(server.Change) error { return nil }
 		called := false
