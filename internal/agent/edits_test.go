@@ -1,9 +1,10 @@
+//go:build full
+
 package agent_test
 
 import (
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -13,11 +14,6 @@ import (
 	"caucus/node/api"
 	"caucus/tests/simulation"
 )
-
-// replaced returns the lines with each match of a pattern replaced.
-func replaced(lines []string, pattern, with string) []string {
-	return []string{regexp.MustCompile("(?m)"+pattern).ReplaceAllString(strings.Join(lines, "\n"), with)}
-}
 
 func TestUnchangedModelKeepsScoreAfterTableEdit(t *testing.T) {
 	const height = `(grower \d+,\d+)`

@@ -380,3 +380,8 @@ func TestHandingOutUnrecognisedRowsNeedsConsent(t *testing.T) {
 		teacher.want(200, "", "PATCH /settings?confirm=true", change)
 	})
 }
+
+// replaced returns the lines with each match of a pattern replaced.
+func replaced(lines []string, pattern, with string) []string {
+	return []string{regexp.MustCompile("(?m)"+pattern).ReplaceAllString(strings.Join(lines, "\n"), with)}
+}

@@ -28,29 +28,38 @@ func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){"caucus": Main, "background": background, "clicked": clicked})
 }
 
-// quietAddress returns a free address for one script to use twice. Its port is too low for the system to give it to others.
-func quietAddress(t *testing.T) string {
-	for port := 21000 + os.Getpid()%10000; port < 32768; port++ {
-		if l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", port)); err == nil {
-			defer l.Close()
-			return l.Addr().String()
+// The scripts in testdata show what people type, and what they get. Their variations are in testdata/full.
+func TestScripts(t *testing.T) { runScripts(t, "testdata", map[string]string{}) }
+
+func TestQuickScriptsHaveASuccessAndAnErrorOfEachCommand(t *testing.T) {
+	var scripts []byte
+	for _, file := range must(filepath.Glob("testdata/*.txtar")) {
+		scripts = append(scripts, must(os.ReadFile(file))...)
+	}
+	for _, cmd := range newRoot().Commands() {
+		for outcome, start := range map[string]string{
+			"success": `(exec caucus|exec background \S+|eventually .* caucus)`,
+			"error":   `(! exec|exits [1-9]) caucus`,
+		} {
+			if !regexp.MustCompile(`(?m)^` + start + ` ` + cmd.Name() + `\s`).Match(scripts) {
+				t.Errorf("no script in testdata has the %s of caucus %s", outcome, cmd.Name())
+			}
 		}
 	}
-	t.Fatal("no port below 32768 is free")
-	return ""
 }
 
-// The scripts in testdata show what people type, and what they get.
-func TestScripts(t *testing.T) {
+// runScripts runs the scripts of a folder. It adds the URLs of some apps to their environment.
+func runScripts(t *testing.T, folder string, env map[string]string) {
 	t.Parallel()
 	const dead = "http://127.0.0.1:1" // a port that was just freed could go to another test
-	env := map[string]string{"DEAD": dead, "ZERO": flask(t, 0), "ONE": flask(t, 1), "QUIET": quietAddress(t)}
+	env["DEAD"] = dead
+	env["ZERO"], env["ONE"] = flask(t, 0), flask(t, 1)
 	env["IRIS"], env["SWAPPED"] = irisApp(t, "feature2"), irisApp(t, "feature0")
 	env["FRACTION"] = flask(t, 27.5)
 	env["FORM"] = formApp(t)
 	env["ENSEMBLE"] = ensembleApp(t)
 	testscript.Run(t, testscript.Params{
-		Dir:                 "testdata",
+		Dir:                 folder,
 		RequireExplicitExec: true,
 		Setup: func(e *testscript.Env) error {
 			for name, url := range env {

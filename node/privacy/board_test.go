@@ -1,3 +1,5 @@
+//go:build full
+
 package privacy_test
 
 import (
@@ -15,17 +17,6 @@ import (
 	"caucus/node/api"
 	"caucus/tests/simulation"
 )
-
-// keeping returns a node that keeps a table as its test.
-func keeping(t testing.TB, c node.Config, test string, drop ...string) node.Config {
-	t.Helper()
-	file := filepath.Join(t.TempDir(), "test.csv")
-	check(t, os.WriteFile(file, []byte(test), 0o600))
-	var err error
-	c.HiddenTest.Test, err = hiddentest.OpenTest(t.Context(), file, c.Model.Card(), drop, nil)
-	check(t, err)
-	return c
-}
 
 // measured starts a keeper and a student, and returns them when the student has a rank.
 func measured(t *simulation.T, keeper, student node.Config) (ana, bo running) {

@@ -232,3 +232,14 @@ func testDroppingTestColumnCountsNoNewSubmission(t *simulation.T) {
 		check(t, ana.Close())
 	}
 }
+
+// keeping returns a node that keeps a table as its test.
+func keeping(t testing.TB, c node.Config, test string, drop ...string) node.Config {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "test.csv")
+	check(t, os.WriteFile(file, []byte(test), 0o600))
+	var err error
+	c.HiddenTest.Test, err = hiddentest.OpenTest(t.Context(), file, c.Model.Card(), drop, nil)
+	check(t, err)
+	return c
+}

@@ -1,3 +1,5 @@
+//go:build full
+
 package privacy_test
 
 import (
