@@ -108,11 +108,11 @@ func saveExport(out output.File, exported []byte) error {
 	if err != nil || out.Check() != nil {
 		return refusal
 	}
-	switch parcel, err := lend.ReadFile(exported); {
+	switch signedModel, err := lend.ReadFile(exported); {
 	case err != nil:
 		return err
-	case parcel.Owner() == old.Members[0].Owner():
-	case parcel.Name != old.Members[0].Name:
+	case signedModel.Owner() == old.Members[0].Owner():
+	case signedModel.Name != old.Members[0].Name:
 		return refusal
 	default:
 		backup, err := out.KeepCopy()

@@ -37,6 +37,9 @@ func TestQuickScriptsHaveASuccessAndAnErrorOfEachCommand(t *testing.T) {
 		scripts = append(scripts, must(os.ReadFile(file))...)
 	}
 	for _, cmd := range newRoot().Commands() {
+		if cmd.Hidden { // only the Python package calls it
+			continue
+		}
 		for outcome, start := range map[string]string{
 			"success": `(exec caucus|exec background \S+|eventually .* caucus)`,
 			"error":   `(! exec|exits [1-9]) caucus`,

@@ -58,8 +58,8 @@ func NamesAnd(names []string) string {
 	return join(clean(names))
 }
 
-// Members is like And for the untrusted names of members, and writes at most four.
-func Members(names []string) string { return And(clean(names), 4) }
+// Few is like And for untrusted names, such as those of members or classes, and writes at most four.
+func Few(names []string) string { return And(clean(names), 4) }
 
 // clean returns the names as short lines without escape codes.
 func clean(names []string) []string {

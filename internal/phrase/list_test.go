@@ -27,8 +27,8 @@ func TestLists(t *testing.T) {
 		{"NamesAnd at its limit", phrase.NamesAnd(letters[:8]), "a, b, c, d, e, f, g and h"},
 		{"NamesAnd above its limit", phrase.NamesAnd(letters), "a, b, c, d, e, f, g, h, ..."},
 		{"Names are short lines", phrase.Names([]string{"a\nb\x1b", long}), "a b, " + long[:100]},
-		{"Members above its limit", phrase.Members(letters[:5]), "a, b, c and 2 more"},
-		{"Members have no escape codes", phrase.Members([]string{"ana\x1b", "bo\x1b"}), "ana and bo"},
+		{"Few above its limit", phrase.Few(letters[:5]), "a, b, c and 2 more"},
+		{"Few writes no escape codes", phrase.Few([]string{"ana\x1b", "bo\x1b"}), "ana and bo"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if c.got != c.want {

@@ -15,7 +15,7 @@
 //	FeatureKey           column order, the label          labels: is this a correction?      stored
 //	ShortHash            nothing                          labels: sampling, transfers        sent
 //	SecretID             the label, later drops           labels: rows with dropped columns  stored
-//	InputHash         number format, last digits       lent answers, sealed votes         sent, hashed again
+//	InputHash            number format, last digits       lent answers, sealed votes         sent, hashed again
 //	IDHash, IDKey        all cells but the id             --id: lent answers, held-out votes sent, hashed again
 //	Sketch               row order, scale, a few edits    --id: same training rows?          sent
 //	Association          which of the rows are asked      --id: same lent rows?              sent

@@ -119,7 +119,7 @@ func (r *Round) dissenters(row int, t tally, disagrees func(vote.Ballot) bool) s
 		}
 	}
 	for _, text := range predictions {
-		others = append(others, phrase.Members(names[text])+" "+predicts(len(names[text]), text))
+		others = append(others, phrase.Few(names[text])+" "+predicts(len(names[text]), text))
 	}
 	return phrase.Names(others)
 }
@@ -183,6 +183,6 @@ func (r *Round) unmeasuredNote() []string {
 	if allHaveIDs {
 		advice = "Your ids mean other rows, or you have too few in common: a join needs about 100, and 80% of each table"
 	}
-	return []string{"your training table differs from that of " + phrase.Members(names) + ", so a better model gets no more weight. " +
+	return []string{"your training table differs from that of " + phrase.Few(names) + ", so a better model gets no more weight. " +
 		advice}
 }

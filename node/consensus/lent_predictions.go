@@ -90,7 +90,7 @@ func (r *Round) notLentNotes() (notes []string) {
 		if len(names[text]) > 1 {
 			verb = " have"
 		}
-		notes = append(notes, phrase.Members(names[text])+verb+text)
+		notes = append(notes, phrase.Few(names[text])+verb+text)
 	}
 	return notes
 }
@@ -108,7 +108,7 @@ func (r *Round) onlyByIDNote() []string {
 		return nil
 	}
 	const text = "lent predictions of %s were matched only by %s, since your feature values differ. They are for the original rows, and ignore your edits"
-	note := fmt.Sprintf(text, phrase.Members(names), r.Self.IDColumn())
+	note := fmt.Sprintf(text, phrase.Few(names), r.Self.IDColumn())
 	if r.isBulk() && !r.options.Live && !r.options.Here {
 		note += ". While a lender is online, you can query its live model instead (--live)"
 	}

@@ -68,7 +68,7 @@ func (r *Round) awayNote() []string {
 	case 1:
 		return []string{names[0] + " is offline, so its vote is missing"}
 	default:
-		return []string{phrase.Members(names) + " are offline, so their votes are missing"}
+		return []string{phrase.Few(names) + " are offline, so their votes are missing"}
 	}
 }
 

@@ -94,7 +94,7 @@ func (r *Round) skippedDoubt(row int) string {
 	if names == nil || r.decided(row) {
 		return ""
 	}
-	return "the prediction could change with " + phrase.Members(names) + ", skipped as slow"
+	return "the prediction could change with " + phrase.Few(names) + ", skipped as slow"
 }
 
 // lostVotesNotes names the members that have shed a batch, or were skipped. Clients before 0.9.0 show notes, but know
@@ -104,13 +104,13 @@ func (r *Round) lostVotesNotes() (notes []string) {
 		return nil
 	}
 	if names := r.namesOf(func(v *voter) bool { return v.outcome == api.Busy && v.ballots == nil }); names != nil {
-		notes = append(notes, "too busy to vote: "+phrase.Members(names)+". Try again later, or send the password to wait in line")
+		notes = append(notes, "too busy to vote: "+phrase.Few(names)+". Try again later, or send the password to wait in line")
 	}
 	if names := r.namesOf((*voter).wasBusyForSome); names != nil {
-		notes = append(notes, "the model server of "+phrase.Members(names)+" was too busy for some rows. Try again later")
+		notes = append(notes, "the model server of "+phrase.Few(names)+" was too busy for some rows. Try again later")
 	}
 	if names := r.namesOf(func(v *voter) bool { return v.skipped }); names != nil {
-		notes = append(notes, "skipped as slow: "+phrase.Members(names)+". To wait for every vote, use wait=all or a timeout")
+		notes = append(notes, "skipped as slow: "+phrase.Few(names)+". To wait for every vote, use wait=all or a timeout")
 	}
 	return notes
 }

@@ -55,7 +55,7 @@ func (r *Round) tieInWords(t tally) string {
 	if len(tied) < 2 {
 		return "tie, broken by " + rule
 	}
-	return "tie between " + phrase.Members(names) + ", broken by " + rule
+	return "tie between " + phrase.Few(names) + ", broken by " + rule
 }
 
 // majorityTieRule says how vote.Majority chose the winner among the tied classes.
@@ -135,7 +135,7 @@ func (r *Round) labelsInWords(c *api.Consensus, t tally, names map[string][]stri
 	}
 	for _, label := range slices.Sorted(maps.Keys(names)) {
 		if label != c.Label {
-			others += separator + phrase.Members(names[label]) + " " + predicts(len(names[label]), label)
+			others += separator + phrase.Few(names[label]) + " " + predicts(len(names[label]), label)
 			isPlainWin = isPlainWin && len(names[label]) < n && weights[label] <= weights[c.Label]
 		}
 	}
@@ -307,7 +307,7 @@ func (r *Round) lentModelsInWords() string {
 	case 1:
 		return fmt.Sprintf(" (%s voted through %s, lent %s)", names[0], one, day(oldest))
 	default:
-		return fmt.Sprintf(" (%s voted through %s, lent %s)", phrase.Members(names), several, day(oldest))
+		return fmt.Sprintf(" (%s voted through %s, lent %s)", phrase.Few(names), several, day(oldest))
 	}
 }
 

@@ -60,12 +60,12 @@ func ReadMail(path string) (mail Mail, err error) {
 	return mail, nil
 }
 
-func packedMembers(file []byte) (parcels []*lend.SignedModel, _ error) {
+func packedMembers(file []byte) (signedModels []*lend.SignedModel, _ error) {
 	members, err := pack.ReadMembers(file)
 	for _, m := range members {
-		parcels = append(parcels, lend.Unsigned(m.Name, m.Lent, m.Card, m.File, m.Model))
+		signedModels = append(signedModels, lend.Unsigned(m.Name, m.Lent, m.Card, m.File, m.Model))
 	}
-	return parcels, err
+	return signedModels, err
 }
 
 // Note returns a warning if the file holds more than "caucus export" would write, such as a whole team or its owner's

@@ -94,7 +94,7 @@ func (j *job) openImages(ctx context.Context, file *os.File) (err error) {
 	return err
 }
 
-// nextImages encodes the images of the next request, j.pictures[from:from+rows], and advances the progress bar.
+// nextImages encodes the images of the next request, j.images[from:from+rows], and advances the progress bar.
 func (j *job) nextImages(ctx context.Context, from, rows int) []string {
 	j.progress(float64(from+rows) / float64(len(j.images)))
 	found, notes := imageCells(ctx, j.client, j.images[from:from+rows])

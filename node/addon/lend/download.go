@@ -99,8 +99,8 @@ func (c *Store) fetchParts(m *manifest, askModel, askVotes source) (err error) {
 	if old.model != nil {
 		p.file = old.model.File
 	}
-	if old.parcel != nil {
-		p.votes = old.parcel.votes
+	if old.signedModel != nil {
+		p.votes = old.signedModel.votes
 	}
 	if p.votes, err = new(download).part(m.VotesSum, p.votes, askVotes); err != nil {
 		return err
@@ -114,7 +114,7 @@ func (c *Store) fetchParts(m *manifest, askModel, askVotes source) (err error) {
 	if err != nil {
 		return fmt.Errorf("%w: %w", errUnusable, err)
 	}
-	c.setParcel(p)
+	c.setModel(p)
 	return nil
 }
 

@@ -27,8 +27,8 @@ const (
 	maxFile     = (maxManifest + lent.MaxSize + maxVotes) * 3 / 2 // bytes of JSON, in which the parts are base64
 )
 
-// parcelFile is a parcel as gzipped JSON.
-type parcelFile struct {
+// exportFile is a signed model as gzipped JSON.
+type exportFile struct {
 	Format   string `json:"format"`
 	Version  int    `json:"version"`
 	Manifest []byte `json:"manifest"`
@@ -41,7 +41,7 @@ type parcelFile struct {
 func WriteFile(key *identity.Key, name string, card team.Card, model []byte, votes *heldout.Votes) ([]byte, error) {
 	card.Credit, card.KeepsTest, card.HandsOut, card.Asks = nil, false, "", ""
 	votes.ForFile(&card)
-	f := parcelFile{Format: fileFormat, Version: fileVersion, Model: model, Votes: votes.Seal(key.ID())}
+	f := exportFile{Format: fileFormat, Version: fileVersion, Model: model, Votes: votes.Seal(key.ID())}
 	f.Manifest = manifest{Name: name, Card: card, ModelSum: sumOf(f.Model), VotesSum: sumOf(f.Votes)}.signedBy(key).signed
 	var packed bytes.Buffer
 	z := gzip.NewWriter(&packed)
@@ -56,7 +56,7 @@ func ReadFile(packed []byte) (*SignedModel, error) {
 	if err == nil {
 		text, err = io.ReadAll(io.LimitReader(z, maxFile))
 	}
-	var f parcelFile
+	var f exportFile
 	err = cmp.Or(err, json.Unmarshal(text, &f))
 	if f.Version > fileVersion {
 		return nil, fmt.Errorf("it was saved by a newer version of caucus (format %d, this one reads up to %d): update caucus", f.Version, fileVersion)
@@ -78,7 +78,7 @@ func ReadFile(packed []byte) (*SignedModel, error) {
 	return p, nil
 }
 
-// Unsigned makes a parcel of a model that came without a manifest, for example in a pack. The model has no known owner, so
+// Unsigned wraps a model that came without a manifest, for example in a pack. The model has no known owner, so
 // the owner's id is derived from name and file.
 func Unsigned(name string, saved time.Time, card team.Card, file []byte, model ml.Model) *SignedModel {
 	seed := sha256.Sum256(append(sumOf(file), name...))
@@ -87,7 +87,7 @@ func Unsigned(name string, saved time.Time, card team.Card, file []byte, model m
 	return &SignedModel{manifest: m, file: file, model: model, unpacked: lent.UnpackedSize(file, maxMailed)}
 }
 
-// Trained makes a parcel of a model file that "caucus train" saved.
+// Trained wraps a model file that "caucus train" saved.
 func Trained(name string, saved time.Time, file []byte, model *train.Model) (*SignedModel, error) {
 	card := team.Card{Card: model.Card().Redacted(0), Format: team.CardFormat}
 	// Make up a table digest that matches no member's, so that validation tests this model on this node's rows. The test is
@@ -115,11 +115,11 @@ func CheckMailedLimits(mailed []*SignedModel) error {
 	return nil
 }
 
-// Owner returns the id of the node that has signed the parcel.
+// Owner returns the id of the node that has signed the model.
 func (p *SignedModel) Owner() identity.ID { return p.owner }
 
-// Model returns the model or the answers in the parcel.
+// Model returns the model, or the lent predictions.
 func (p *SignedModel) Model() ml.Model { return p.model }
 
-// SealedBytes returns the size of the parcel's encrypted out-of-fold predictions.
+// SealedBytes returns the size of the encrypted out-of-fold predictions.
 func (p *SignedModel) SealedBytes() int { return len(p.votes) }

@@ -95,7 +95,7 @@ func (m *manifest) hasPartsOf(other *manifest) bool {
 }
 
 // A SignedModel is a complete copy: the signed manifest, and the model and out-of-fold predictions that it names. Any node can
-// verify a parcel and pass it on, without asking the owner.
+// verify a signed model and pass it on, without asking the owner.
 type SignedModel struct {
 	*manifest
 	file  []byte   // the model file, or the answers
@@ -127,7 +127,7 @@ func (p *SignedModel) load(old *team.LentModel) (err error) {
 	return nil
 }
 
-// asLentModel converts a loaded parcel to a team.LentModel. own, which may be nil, decrypts the out-of-fold predictions with this
+// asLentModel converts a loaded signed model to a team.LentModel. own, which may be nil, decrypts the out-of-fold predictions with this
 // node's table.
 func (p *SignedModel) asLentModel(own *heldout.Votes) *team.LentModel {
 	version := uint32(p.Card.Edition.Run) + uint32(p.Card.Edition.Change)

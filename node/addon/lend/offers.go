@@ -136,7 +136,7 @@ func (e *exchange) serveOffers() {
 		}
 		e.hear(from, offers)
 		r := receipt{Offers: e.offers(), Fetching: len(e.wanted(from)) > 0}
-		if p := e.store.snapshot()[from].parcel; p != nil && e.store.isStored(from) {
+		if p := e.store.snapshot()[from].signedModel; p != nil && e.store.isStored(from) {
 			r.HasYours = slices.ContainsFunc(offers, func(o offer) bool { return o.Owner == from && o.Edition == p.edition() })
 		}
 		return json.Marshal(r)

@@ -23,9 +23,9 @@ type lender struct {
 	team *team.Team
 	run  int64 // 0 if the node has never lent anything
 
-	mu     sync.Mutex
-	parcel *SignedModel
-	left   cluster.TeamTag // the team that this node is leaving
+	mu          sync.Mutex
+	signedModel *SignedModel
+	left        cluster.TeamTag // the team that this node is leaving
 }
 
 func newLender(t *team.Team, c Config) *lender {
@@ -45,7 +45,7 @@ func newLender(t *team.Team, c Config) *lender {
 	return l
 }
 
-// current returns this node's parcel, and signs it anew if the card or the team's token has changed. It returns nil if the
+// current returns this node's SignedModel, and signs it anew if the card or the team's token has changed. It returns nil if the
 // node has never lent anything.
 func (l *lender) current() *SignedModel {
 	if l.run == 0 {
@@ -53,7 +53,7 @@ func (l *lender) current() *SignedModel {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	old, tag, key := l.parcel, l.team.Cluster.TeamTag(), l.team.Folder.Key()
+	old, tag, key := l.signedModel, l.team.Cluster.TeamTag(), l.team.Folder.Key()
 	if old != nil && old.Team != tag {
 		l.team.NewEdition(l.run)
 	}
@@ -73,7 +73,7 @@ func (l *lender) current() *SignedModel {
 		m.Card, m.ModelSum, m.VotesSum = card, sumOf(p.file), sumOf(p.votes)
 	}
 	p.manifest = m.signedBy(key)
-	l.parcel = p
+	l.signedModel = p
 	return p
 }
 

@@ -39,14 +39,14 @@ type borrowed struct {
 
 // A loan is what this node has from one owner. Any field may be nil.
 type loan struct {
-	newest *manifest       // the newest manifest seen from the owner; older ones are refused
-	model  *team.LentModel // the copy that votes; it lags behind newest while new parts are being downloaded
-	parcel *SignedModel    // the same copy in signed form, to pass on; nil if its owner has a release before 0.7.0
+	newest      *manifest       // the newest manifest seen from the owner; older ones are refused
+	model       *team.LentModel // the copy that votes; it lags behind newest while new parts are being downloaded
+	signedModel *SignedModel    // the same copy in signed form, to pass on; nil if its owner has a release before 0.7.0
 }
 
 // isComplete reports whether this node has all that the newest manifest describes.
 func (l loan) isComplete() bool {
-	return l.newest.isWithdrawal() || l.parcel != nil && l.parcel.edition() == l.newest.edition()
+	return l.newest.isWithdrawal() || l.signedModel != nil && l.signedModel.edition() == l.newest.edition()
 }
 
 // A Store holds what this node has borrowed, in memory and in the state directory.
@@ -169,8 +169,8 @@ func (c *Store) setManifest(m *manifest) error {
 		return errNoRoom
 	}
 	saved := [][]byte{m.signed}
-	if l.parcel != nil && !m.isWithdrawal() && !m.hasPartsOf(l.parcel.manifest) { // the old copy votes until the new one is here
-		saved = [][]byte{l.parcel.signed, m.signed}
+	if l.signedModel != nil && !m.isWithdrawal() && !m.hasPartsOf(l.signedModel.manifest) { // the old copy votes until the new one is here
+		saved = [][]byte{l.signedModel.signed, m.signed}
 	}
 	text, _ := json.Marshal(saved) // cannot fail for bytes
 	c.write(manifestFolder, m.owner, text)
@@ -183,19 +183,19 @@ func (c *Store) setManifest(m *manifest) error {
 func (c *Store) apply(m *manifest) {
 	l := c.loans[m.owner]
 	l.newest = m
-	switch old := l.parcel; {
+	switch old := l.signedModel; {
 	case old != nil && m.hasPartsOf(old.manifest) && ml.MatchesCard(old.model, m.Card.Card):
-		l.parcel = &SignedModel{manifest: m, file: old.file, votes: old.votes, model: old.model}
-		l.model = l.parcel.asLentModel(c.table)
+		l.signedModel = &SignedModel{manifest: m, file: old.file, votes: old.votes, model: old.model}
+		l.model = l.signedModel.asLentModel(c.table)
 	case m.isWithdrawal(), old != nil && m.Card.MembersOnly && !old.Card.MembersOnly:
-		l.model, l.parcel = nil, nil
+		l.model, l.signedModel = nil, nil
 		c.remove(lentFolder, m.owner)
 	}
 	c.loans[m.owner] = l
 }
 
-// setParcel stores a loaded parcel, unless a newer manifest or a withdrawal arrived during its download.
-func (c *Store) setParcel(p *SignedModel) {
+// setModel stores a loaded signed model, unless a newer manifest or a withdrawal arrived during its download.
+func (c *Store) setModel(p *SignedModel) {
 	copied := p.asLentModel(c.table)
 	text, _ := json.Marshal(borrowed{p.owner, p.Card.Card, *copied, p.signed, p.votes}) // cannot fail: the card came as JSON
 	c.mu.Lock()

@@ -35,17 +35,17 @@ func downloadTopic(name, content string) cluster.Topic {
 
 var errNotHere = errors.New("this node has no such lent model")
 
-// find returns a parcel or withdrawal that this node may send, and for whose manifest matches is true. It searches the
+// find returns a signed model or withdrawal that this node may send, and for whose manifest matches is true. It searches the
 // borrowed copies, then this node's own. If there is none, it returns an empty SignedModel.
 func (e *exchange) find(matches func(*manifest) bool) SignedModel {
 	for _, l := range e.store.snapshot() {
 		if !e.mayPassOn(l) || !matches(l.newest) {
 			continue
 		}
-		if l.parcel == nil {
+		if l.signedModel == nil {
 			return SignedModel{manifest: l.newest}
 		}
-		return *l.parcel
+		return *l.signedModel
 	}
 	if own := e.own.current(); own != nil && matches(own.manifest) && e.own.MaySend(e.team.Context().Done()) {
 		if own.isWithdrawal() || e.own.Policy.CheckPredictions() == nil { // another node of the user may have begun a hidden test

@@ -15,8 +15,8 @@
 //	selfweight.go       estimates the self weight, the prediction interval and teammates' local scores; spots mismatched targets
 //	swap.go             finds swapped classes by an AUC far below 0.5
 //	worth.go            tests whether the team beats this node's model
-//	outoffold.go        cross-validates the joint answer
-//	scoreboard.go       scores each member
+//	outoffold.go        cross-validates the ensemble prediction
+//	leaderboard.go      scores each member
 //	notes.go            chooses the notes on those scores
 package validation
 

@@ -43,7 +43,7 @@ const (
 	// stackPriorRows = 0; 1.12 with FitWeights alone).
 	//
 	// The best member may go offline, so the others must keep some weight. The share stackPriorShare of the result comes from
-	// FitWeights's weights, and each voter gets at least stackMinShare of an equal share.
+	// the weights from FitWeights, and each voter gets at least stackMinShare of an equal share.
 	stackPriorRows  = 10
 	stackPriorShare = 0.02
 	stackMinShare   = 0.001

@@ -43,7 +43,7 @@ type Location struct {
 }
 
 // A Space estimates how many training rows each member has near a given row. It is a kernel density estimate over the
-// members' clusters of training rows (Groups), which are numbered member by member, starting with this node's.
+// members' clusters of training rows (Centroids), which are numbered member by member, starting with this node's.
 //
 // The nearest cluster counts in full. Another one counts less, the more its distance exceeds the nearest one's. The
 // bandwidth, which sets how fast that happens, is wider where training rows are sparse.

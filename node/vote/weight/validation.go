@@ -115,7 +115,7 @@ func (e ValidationSet) castVotes() [][]castVote {
 	return rows
 }
 
-// accumulate is FitWeights's expectation step for one row. earned[j] gets voter j's share of the true target's likelihood.
+// accumulate is the expectation step of FitWeights for one row. earned[j] gets voter j's share of the true target's likelihood.
 // promised[j] gets its share of the weight divided by learned[j], so that earned[j]/promised[j] is the new learned weight.
 func accumulate(votes []castVote, learned, earned, promised []float64) {
 	credit, weight := 0.0, 0.0
