@@ -28,7 +28,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [lint, go, python, python-oldest, interop, engines, compose]
+        stage: [lint, quick, go, python, python-oldest, interop, engines, compose]
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:

@@ -135,11 +135,11 @@ func TestASummaryDoesNotCountMembersWithTheWeight0(t *testing.T) {
 
 func TestSummaryDescribesVotes(t *testing.T) {
 	for want, v := range map[string]*team.View{
-		"2 of 3 predict yes, c predicts no":                       teamOf(0, 0.9, 0.9, 0.1),
-		"2 of 3 predict yes; c was not needed":                    teamOf(0, 1, 1, -1),
-		"2 of 3 predict yes; c timed out":                         teamOf(0, 0.6, 0.6, -1),
-		"2 of 3 predict yes; a timed out":                         teamOf(0.9, -1, 1, 1),
-		"1 of 3 predicts yes; b was not needed, c was not needed": teamOf(0.9, 1, -1, -1),
+		"2 of 3 predict yes, c predicts no":                                                              teamOf(0, 0.9, 0.9, 0.1),
+		"2 of 3 predict yes; c was not needed":                                                           teamOf(0, 1, 1, -1),
+		"2 of 3 predict yes; c timed out":                                                                teamOf(0, 0.6, 0.6, -1),
+		"2 of 3 predict yes; a timed out":                                                                teamOf(0.9, -1, 1, 1),
+		"1 of 3 predicts yes; b was not needed, c was not needed":                                        teamOf(0.9, 1, -1, -1),
 		"1 of 3 predicts yes; b and c predict no, but your model has extra weight on rows like your own": teamOf(0.9, 0.9, 0.1, 0.1),
 		"1 of 3 predicts yes; b and c predict no, but yes has the highest mean probability":              teamOf(0, 0.7, 0.42, 0.42),
 	} {

@@ -31,8 +31,10 @@ def answers(packages: pathlib.Path, binary: Any, folder: pathlib.Path) -> Any:
 def test_packages_and_binaries_of_both_releases_agree(tmp_path: pathlib.Path) -> None:
     archive = subprocess.check_output(["git", "-C", HERE.parents[1], "archive", RELEASE])
     subprocess.run(["tar", "-x", "-C", tmp_path], input=archive, check=True)
-    build = "go build -buildvcs=false -tags=nomsgpack -trimpath -o old ./cmd/caucus"  # as tests/e2e does, for the cache
-    subprocess.run(build.split(), cwd=tmp_path, env=os.environ | {"CGO_ENABLED": "0"}, check=True)
+    # These are the flags of tests/e2e, so both share Go's cache.
+    flags = ["-buildvcs=false", "-tags=nomsgpack", "-trimpath", "-gcflags=caucus/...=-N -l -dwarf=false"]
+    build = ["go", "build", *flags, "-o", "old", "./cmd/caucus"]
+    subprocess.run(build, cwd=tmp_path, env=os.environ | {"CGO_ENABLED": "0"}, check=True)
     packages = {"old": tmp_path / "python", "new": pathlib.Path(caucus.__file__).resolve().parents[1]}
     binaries = {"old": tmp_path / "old", "new": program()}
 

@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 )
 
 // Folder returns a folder with the program caucus. "make test-all" and .ci/run build it once for all packages,
@@ -25,8 +26,9 @@ func Folder(scratch string) (string, error) {
 
 // Build builds the program of the checkout that contains the folder source, and saves it as file.
 // It uses the flags of a release, so all builds share their compiled libraries in Go's cache.
-func Build(source, file string) error {
-	cmd := exec.Command("go", "build", "-buildvcs=false", "-tags=nomsgpack", "-trimpath", "-ldflags=-s -w", "-o", file, "caucus/cmd/caucus")
+func Build(source, file string, moreFlags ...string) error {
+	flags := append([]string{"-buildvcs=false", "-tags=nomsgpack", "-trimpath", "-ldflags=-s -w", "-o", file}, moreFlags...)
+	cmd := exec.Command("go", slices.Concat([]string{"build"}, flags, []string{"caucus/cmd/caucus"})...)
 	cmd.Dir = source
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=", "GOGC=400") // the compiler is faster with more memory
 	if out, err := cmd.CombinedOutput(); err != nil {

@@ -25,6 +25,9 @@ func Releases() []string {
 	return slices.SortedFunc(maps.Keys(commits), caucus.CompareVersions)
 }
 
+// unoptimised compiles a release's own packages sooner. Its libraries come from Go's cache, optimised.
+const unoptimised = "-gcflags=caucus/...=-N -l -dwarf=false"
+
 // LinkRelease makes file a symbolic link to the binary of an earlier release. That is built from the Git history once
 // for each commit, and kept in CAUCUS_CI_CACHE, or else in the user's cache directory.
 func LinkRelease(version, file string) error {
@@ -36,7 +39,7 @@ func LinkRelease(version, file string) error {
 	if _, err := os.Stat(cached); err != nil {
 		unfinished := fmt.Sprintf("%s.%d.tmp", cached, os.Getpid()) // another test must never run half a binary
 		defer os.Remove(unfinished)
-		if err := BuildRelease(version, unfinished); err != nil {
+		if err := BuildRelease(version, unfinished, unoptimised); err != nil {
 			return err
 		}
 		if err := os.Rename(unfinished, cached); err != nil {
@@ -63,7 +66,7 @@ func releaseCache() (string, error) {
 }
 
 // BuildRelease builds an earlier release with the current Go version, as a fair benchmark needs, and saves it as file.
-func BuildRelease(version, file string) error {
+func BuildRelease(version, file string, moreFlags ...string) error {
 	source, err := os.MkdirTemp("", "caucus-release")
 	if err != nil {
 		return err
@@ -73,7 +76,7 @@ func BuildRelease(version, file string) error {
 	if out, err := exec.Command("sh", "-ec", unpack, "sh", commits[version], source).CombinedOutput(); err != nil {
 		return fmt.Errorf("release %s needs the whole history (git fetch --unshallow): %w: %s", version, err, bytes.TrimSpace(out))
 	}
-	if err := Build(source, file); err != nil {
+	if err := Build(source, file, moreFlags...); err != nil {
 		return fmt.Errorf("release %s: %w", version, err)
 	}
 	return nil
