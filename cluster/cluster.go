@@ -23,16 +23,17 @@
 //
 // An idle cluster does not poll: changes notify the observers ([Cluster.OnChange]), and redials wait on timers.
 //
-// Files: reconcile.go decides whom to dial, join_state.go and join_link.go follow join links, seeds.go DNS names and the token
-// file, nearby.go discovers new addresses, dial.go contacts known members, and contacts.go saves them. join.go enters
-// and leaves a team, remove.go removes a member, removals.go signs and lists removals, and admin.go says who may
-// remove. alive.go detects offline members, members.go lists members, metadata.go spreads their metadata, and absent.go
-// adds those that only a teammate has met. records.go connects the replicated log, and gate.go filters outgoing
-// messages.
+// Files: reconcile.go decides whom to dial, join_state.go and join_link.go follow join links, seeds.go DNS names and
+// the token file, nearby.go discovers new addresses, dial.go contacts known members, and contacts.go saves them.
+// join.go enters and leaves a team, remove.go removes a member, removals.go signs and lists removals, and admin.go says
+// who may remove. alive.go detects offline members, members.go lists members, metadata.go spreads their metadata, and
+// absent.go adds those that only a teammate has met. records.go connects the replicated log, and gate.go filters
+// outgoing messages.
 //
 // Members that were offline catch up through signed records (package ledger). catchup.go exchanges those if the tokens
 // differ, and history.go if they are equal. rotate.go changes the token, departures.go handles leaves and retirements,
-// newtoken.go receives a removal while online, and removal_status.go says what the records mean for this node and its links.
+// newtoken.go receives a removal while online, and removal_status.go says what the records mean for this node and its
+// links.
 package cluster
 
 import (
@@ -263,8 +264,8 @@ func noAnswer(take func(from identity.ID, body []byte)) session.Handler {
 	}
 }
 
-// OnChange registers f to be called whenever the result of Self, Members, Away or IsKnownMember may have changed. f is not called
-// while the cluster is idle, and must not block.
+// OnChange registers f to be called whenever the result of Self, Members, Away or IsKnownMember may have changed. f is
+// not called while the cluster is idle, and must not block.
 func (c *Cluster) OnChange(f func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

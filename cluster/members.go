@@ -192,9 +192,10 @@ func (c *Cluster) NumJoining() int {
 	return len(c.others(func(_ *Member, k *peerState, _ bool) bool { return k.lastSeen.IsZero() }))
 }
 
-// IsKnownMember reports whether a node has been a member, and has neither left permanently nor been forgotten. Once IsKnownMember is false,
-// callers delete their copies of the member's model and model card. So IsKnownMember stays true until the member list is saved (or
-// saving fails). Otherwise, after a crash, the saved list could name a member whose files are already deleted.
+// IsKnownMember reports whether a node has been a member, and has neither left permanently nor been forgotten. Once
+// IsKnownMember is false, callers delete their copies of the member's model and model card. So IsKnownMember stays true
+// until the member list is saved (or saving fails). Otherwise, after a crash, the saved list could name a member whose
+// files are already deleted.
 func (c *Cluster) IsKnownMember(id identity.ID) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -38,8 +38,8 @@ func (c *Cluster) backoff(missing time.Duration, isUrgent bool) time.Duration {
 // minute is a minute at the usual pace.
 func (c *Cluster) minute() time.Duration { return 24 * c.config.Pace }
 
-// RedialSoon makes all dials due within 5 s. Call it when the user does something. Calls that follow each other closely share
-// one round of dials.
+// RedialSoon makes all dials due within 5 s. Call it when the user does something. Calls that follow each other closely
+// share one round of dials.
 func (c *Cluster) RedialSoon() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -49,8 +49,8 @@ func (c *Cluster) RedialSoon() {
 	}
 }
 
-// RedialOnRequest is RedialSoon for a request, which a program may repeat all day. It counts only during the first minute of a series
-// of requests, which a pause of a minute ends.
+// RedialOnRequest is RedialSoon for a request, which a program may repeat all day. It counts only during the first
+// minute of a series of requests, which a pause of a minute ends.
 func (c *Cluster) RedialOnRequest() {
 	c.mu.Lock()
 	if time.Since(c.lastNudge) > c.minute() {

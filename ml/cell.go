@@ -196,8 +196,8 @@ func (c *Column) IsBounded() bool { return !c.Text && c.Date == "" && c.Max > c.
 // A Span is the closed interval from Low to High.
 type Span struct{ Low, High float64 }
 
-// PassThroughRange returns the range in which a number can be passed to the model as it is. The range is empty if the column's values
-// may need converting: text, dates, and percentages that may be written as fractions.
+// PassThroughRange returns the range in which a number can be passed to the model as it is. The range is empty if the
+// column's values may need converting: text, dates, and percentages that may be written as fractions.
 func (c *Column) PassThroughRange() Span {
 	if c.Text || c.Date != "" || len(c.Cycles) > 0 || c.Form.Fractions {
 		return Span{Low: 1}

@@ -247,8 +247,8 @@ func (f *Folder) ProtectImages() error { return f.needFormat(5) }
 // ProtectTest makes releases before 0.7.0 refuse the folder. They would not know which rows belong to the hidden test.
 func (f *Folder) ProtectTest() error { return f.needFormat(7) }
 
-// ProtectLentPredictions makes releases before 0.7.0 refuse the folder. They would ignore --answers, and so give teammates the
-// model itself instead of only its predictions.
+// ProtectLentPredictions makes releases before 0.7.0 refuse the folder. They would ignore --answers, and so give
+// teammates the model itself instead of only its predictions.
 func (f *Folder) ProtectLentPredictions() error { return f.needFormat(7) }
 
 // ProtectColumnNames makes releases before 0.8.0 refuse the folder. They would give the table's columns other names

@@ -48,7 +48,8 @@ func (h *Host) readHistory(folder *state.Folder, model spec) (past history, err 
 }
 
 // openModelAndTest opens a node's model and, with --hand-out or --test, its hidden test. Set joins if the node is in a team
-// or about to join one. If the user must first confirm a change to the competition, the error is a *hiddentest.ConfirmationError.
+// or about to join one. If the user must first confirm a change to the competition, the error is a
+// *hiddentest.ConfirmationError.
 func (h *Host) openModelAndTest(ctx context.Context, d draft, model spec, past history, joins bool) (_ draft, err error) {
 	if model.NewContest && !model.HandOut && model.Test == "" {
 		return d, terminal.UsageError("a new competition needs a test set. %w", advice.AddTest)

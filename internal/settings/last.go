@@ -121,8 +121,8 @@ func (l *Last) OthersWithTable(given Settings, others []*Last) (found []Settings
 	return found
 }
 
-// RestrictionsByName returns the restrictions of the other nodes in root that have a name, as their folder or as teammates see it.
-// They also hold for an export under that name, and for a second node that takes it.
+// RestrictionsByName returns the restrictions of the other nodes in root that have a name, as their folder or as
+// teammates see it. They also hold for an export under that name, and for a second node that takes it.
 func (l *Last) RestrictionsByName(root, name string) Settings {
 	hasOwnFolder := strings.EqualFold(name, l.Folder)
 	hasRun := l.Port != ""
@@ -157,8 +157,8 @@ func (l *Last) readTeam(folder string) {
 	}
 }
 
-// OrganiserLinks returns join links to the teammates who hand out a table (--hand-out), as saved in a state directory. It uses
-// only URLs that the user has typed.
+// OrganiserLinks returns join links to the teammates who hand out a table (--hand-out), as saved in a state directory.
+// It uses only URLs that the user has typed.
 func OrganiserLinks(folder string) (links []identity.Link) {
 	var cards map[string]struct {
 		Card struct {
@@ -177,8 +177,8 @@ func OrganiserLinks(folder string) (links []identity.Link) {
 	return links
 }
 
-// TeamTargets returns the target columns of the node and its teammates at the last start, the most common first. This node's
-// target wins a tie. It returns nil if the node has no teammates.
+// TeamTargets returns the target columns of the node and its teammates at the last start, the most common first. This
+// node's target wins a tie. It returns nil if the node has no teammates.
 func (l *Last) TeamTargets() (labels []string) {
 	uses := map[string]int{l.Task.Target: 1}
 	for _, task := range l.TeamTasks() {

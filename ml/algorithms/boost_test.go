@@ -8,8 +8,8 @@ import (
 	"caucus/ml/algorithms"
 )
 
-// TestBoostingFitsSmallTargetsBesideLargeNoise checks that a small signal survives next to large noise. Half of the targets are randomly 1000 or
-// -1000. The rest are 0.04, with enough rows to learn that value.
+// TestBoostingFitsSmallTargetsBesideLargeNoise checks that a small signal survives next to large noise. Half of the
+// targets are randomly 1000 or -1000. The rest are 0.04, with enough rows to learn that value.
 func TestBoostingFitsSmallTargetsBesideLargeNoise(t *testing.T) {
 	d := algorithms.Data{Categories: []int{0}}
 	for i := range 200_000 {

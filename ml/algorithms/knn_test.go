@@ -13,8 +13,8 @@ import (
 	"caucus/ml/algorithms"
 )
 
-// TestKNNMatchesBruteForceSearch compares knn with a search through all rows, one by one. Some rows are equally near, some are very
-// far away, and some have missing values.
+// TestKNNMatchesBruteForceSearch compares knn with a search through all rows, one by one. Some rows are equally near,
+// some are very far away, and some have missing values.
 func TestKNNMatchesBruteForceSearch(t *testing.T) {
 	const neighbors = 5
 	for _, columns := range []int{1, 6, 30, 400} {

@@ -146,8 +146,8 @@ func TestFitErrorsNameTheCause(t *testing.T) {
 	}
 }
 
-// TestCorruptModelIsRejectedOrStillPredicts changes one number of a file after the other. Load must refuse the file, or return
-// a model that answers.
+// TestCorruptModelIsRejectedOrStillPredicts changes one number of a file after the other. Load must refuse the file, or
+// return a model that answers.
 func TestCorruptModelIsRejectedOrStillPredicts(t *testing.T) {
 	for kind, small := range map[string]map[string]float64{
 		"svm": nil, "tree": nil, "bayes": nil, "knn": nil, "randforest": {"n_estimators": 2}, "boost": {"max_iter": 2},

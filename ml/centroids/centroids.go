@@ -94,7 +94,8 @@ type Mean struct {
 	Shares     []float64 // of each category; they sum to less than 1 if some rows have another
 }
 
-// ColumnMeans returns each group's mean of the named column, or nil if s, which may be nil, has none. card is as for ColumnsOf.
+// ColumnMeans returns each group's mean of the named column, or nil if s, which may be nil, has none. card is as for
+// ColumnsOf.
 func (s *Set) ColumnMeans(card ml.Card, name string) (means []Mean) {
 	if s == nil {
 		return nil

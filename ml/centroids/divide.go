@@ -25,8 +25,9 @@ const (
 // without this check its value would be shared in Set.Same.
 var personal = regexp.MustCompile(`(?i)name|mail|phone|address|patient|birth|ticket|account|passport|number`)
 
-// FromDataset clusters t's rows into groups of at least minRows, or returns nil if there are too few rows. card describes the model
-// fitted on t. The result is meant to be sent with card.Redacted(minRows). The rows of one of t.Persons count once.
+// FromDataset clusters t's rows into groups of at least minRows, or returns nil if there are too few rows. card
+// describes the model fitted on t. The result is meant to be sent with card.Redacted(minRows). The rows of one of
+// t.Persons count once.
 func FromDataset(t *dataset.Dataset, minRows int, card ml.Card) *Set {
 	s := FromRows(t.Columns, t.Len(), t.Row, minRows, t.Persons)
 	if s == nil {
@@ -80,9 +81,9 @@ func sharedColumns(columns []ml.Column, minRows int) []ml.Column {
 	return list
 }
 
-// FromRows clusters n rows into groups of at least minRows. A category that is too rare to publish is counted as its column's
-// most common one. Otherwise a group with 97% "no", in a column whose only public category is "no", would reveal that
-// somebody in it has the rare value.
+// FromRows clusters n rows into groups of at least minRows. A category that is too rare to publish is counted as its
+// column's most common one. Otherwise a group with 97% "no", in a column whose only public category is "no", would
+// reveal that somebody in it has the rare value.
 //
 // persons is nil, or is equal for the rows of one person, which then count once.
 func FromRows(columns []ml.Column, n int, row func(int) ml.Row, minRows int, persons []int32) *Set {

@@ -63,8 +63,9 @@ func Shrink(ctx context.Context, cell string) (string, error) {
 
 type sampledKey struct{}
 
-// WithEmbeddingOf returns a context that makes Embed compute embeddings as they were computed for model's training images. Release 0.5.0
-// shrinks large images by skipping pixels, so its models may rely on fine texture that averaging the pixels would remove.
+// WithEmbeddingOf returns a context that makes Embed compute embeddings as they were computed for model's training
+// images. Release 0.5.0 shrinks large images by skipping pixels, so its models may rely on fine texture that averaging
+// the pixels would remove.
 func WithEmbeddingOf(ctx context.Context, model ml.Card) context.Context {
 	if len(model.Columns) == embeddingSize && !model.Columns[0].Averaged {
 		return context.WithValue(ctx, sampledKey{}, true)
@@ -72,9 +73,9 @@ func WithEmbeddingOf(ctx context.Context, model ml.Card) context.Context {
 	return ctx
 }
 
-// Embed converts an image cell to a model's input: the embedding, plus one last value for the image itself. For a link, that
-// value is the link. For an inline image, it is a downscaled copy if withPixels is set, and otherwise missing. On error,
-// all values are missing.
+// Embed converts an image cell to a model's input: the embedding, plus one last value for the image itself. For a link,
+// that value is the link. For an inline image, it is a downscaled copy if withPixels is set, and otherwise missing. On
+// error, all values are missing.
 func Embed(ctx context.Context, cell string, withPixels bool) (ml.Row, error) {
 	row := make(ml.Row, embeddingSize+1)
 	p, err := open(ctx, cell, withPixels && !IsLink(cell))

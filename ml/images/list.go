@@ -85,8 +85,8 @@ func (l *list) oneHot() (labels []string, found int) {
 	return labels, found
 }
 
-// ReadFileList reads a table of image file names, such as Kaggle's train.csv, and returns each row's image and label. If label
-// is "", the labels come from one-hot columns, a column with a typical label name, or the last column.
+// ReadFileList reads a table of image file names, such as Kaggle's train.csv, and returns each row's image and label.
+// If label is "", the labels come from one-hot columns, a column with a typical label name, or the last column.
 //
 // It returns nil for an ordinary table: one that names no images, or has a feature column besides the image and the
 // label. isFeature says which columns are features; if it is nil, none is.

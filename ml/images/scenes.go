@@ -57,9 +57,9 @@ type pair struct {
 	distance, ratio float64
 }
 
-// GroupNearDuplicates groups near-duplicates among images of one label: rotated, mirrored or shifted copies, or frames of one video. It
-// returns each image's group as the index of the group's first image. A set of more than leafSize images is split into
-// parts, and only images in the same part are compared. For its accuracy, see
+// GroupNearDuplicates finds near-duplicates among images of one label: rotated, mirrored or shifted copies, or frames
+// of one video. It returns each image's group as the index of the group's first image. A set of more than leafSize
+// images is split into parts, and only images in the same part are compared. For its accuracy, see
 // docs/development/decisions/diagnostics.md.
 func GroupNearDuplicates(pictures []*Descriptor, leafSize int) []int {
 	const (

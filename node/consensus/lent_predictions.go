@@ -21,8 +21,8 @@ type lookup struct {
 	differing string // the column that keeps rows from being found, if known
 }
 
-// fallBackToLiveModel handles a member that has lent stored predictions instead of a model. If they don't cover all rows and the
-// member's node can be asked, it returns the member set up to ask that node.
+// fallBackToLiveModel handles a member that has lent stored predictions instead of a model. If they don't cover all
+// rows and the member's node can be asked, it returns the member set up to ask that node.
 func (r *Round) fallBackToLiveModel(m *team.Member, rows []ml.Row) (_ *team.Member, found lookup) {
 	byCells, ok := m.Model.(team.LentPredictions)
 	if !ok {
@@ -50,8 +50,8 @@ func (r *Round) fallBackToLiveModel(m *team.Member, rows []ml.Row) (_ *team.Memb
 
 func (r *Round) isBulk() bool { return r.Rows.IsBulk() && !r.options.Internal }
 
-// withoutLentPredictions returns the outcome for a member whose node cannot be asked, and whose stored predictions cover none of the
-// rows.
+// withoutLentPredictions returns the outcome for a member whose node cannot be asked, and whose stored predictions
+// cover none of the rows.
 func (r *Round) withoutLentPredictions(m *team.Member, found lookup) voter {
 	v := voter{Member: m.VotingWith(nil), outcome: api.Offline, reason: "its lent predictions cover only other rows", lookup: found}
 	lacking := m.Lacking(r.Rows.Filled())

@@ -48,9 +48,9 @@ type Chunk struct {
 	table *TableReader
 }
 
-// ValuesByName returns the values of row i by column name, for storing. Unlike Rows.ValuesByName, it keeps a cell such as "5
-// kg" as text, because a teammate's model may treat that as a category. It does so only if this node's model still parses the
-// text as 5.
+// ValuesByName returns the values of row i by column name, for storing. Unlike Rows.ValuesByName, it keeps a cell such
+// as "5 kg" as text, because a teammate's model may treat that as a category. It does so only if this node's model
+// still parses the text as 5.
 func (p *Chunk) ValuesByName(i int) map[string]ml.Value {
 	known := p.Rows.ValuesByName(i)
 	for j, name := range p.List {

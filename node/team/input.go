@@ -34,8 +34,8 @@ func (v *View) usualNumbers() []ml.Span {
 	return usual
 }
 
-// NeedsNoConversion reports whether every voter can take the rows unchanged, and no value looks like a mistake. This is the common
-// case, in which a round skips the conversion and the checks for each member.
+// NeedsNoConversion reports whether every voter can take the rows unchanged, and no value looks like a mistake. This is
+// the common case, in which a round skips the conversion and the checks for each member.
 func (v *View) NeedsNoConversion(asked input.Rows) bool {
 	if v.usual == nil || asked.FromFile || asked.Padded != nil || !slices.Equal(asked.List, v.Schema.Names.List) {
 		return false

@@ -14,8 +14,9 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// LearnedWeights holds a weight factor for each member, and the calibration of the ensemble prediction. Both are fitted on rows that users
-// have labelled, and on a training table that several members have. Package pack saves it with the team's models.
+// LearnedWeights holds a weight factor for each member, and the calibration of the ensemble prediction. Both are fitted
+// on rows that users have labelled, and on a training table that several members have. Package pack saves it with the
+// team's models.
 type LearnedWeights struct {
 	Reason string                  `json:"reason"` // explanation for the user
 	Power  float64                 `json:"power"`  // see weight.Formula.Power
@@ -42,9 +43,9 @@ func (t LearnedWeights) Effective(m *Member, mismatch compare.Mismatch) float64 
 	return t.Fitted(m.ID)
 }
 
-// Factors returns the factors of a member's weight that don't depend on the row. LearnedCap limits the member's learned weight when a
-// row lacks a column that its model relies on. It is the lowest learned weight among the members with the same table (equal
-// PoolID).
+// Factors returns the factors of a member's weight that don't depend on the row. LearnedCap limits the member's learned
+// weight when a row lacks a column that its model relies on. It is the lowest learned weight among the members with the
+// same table (equal PoolID).
 func (t LearnedWeights) Factors(m *Member, mismatch compare.Mismatch, team []*Member) weight.Factors {
 	f := weight.Factors{Learned: t.Effective(m, mismatch), LearnedCap: t.Fitted(m.ID), OtherCodes: mismatch.OtherCodes}
 	f.Fixed = m.Fixed
@@ -113,9 +114,9 @@ func (m *Member) groupScores(team []*Member, include func(*Member) bool) (right 
 	return right
 }
 
-// addMismatches sets the Mismatch of each member whose labels seem to mean something else. It takes this node's own finding from
-// own. If there is none, it marks the labels as swapped if at least two members found that, and they are the majority of
-// those who tested the model.
+// addMismatches sets the Mismatch of each member whose labels seem to mean something else. It takes this node's own
+// finding from own. If there is none, it marks the labels as swapped if at least two members found that, and they are
+// the majority of those who tested the model.
 func addMismatches(team []*Member, own map[identity.ID]compare.Mismatch) {
 	found, lead := map[identity.ID][]Credit{}, map[identity.ID]int{}
 	for _, m := range team {

@@ -13,8 +13,8 @@ import (
 	"caucus/ml/rowmatch"
 )
 
-// A LentModel is a snapshot of a teammate's model, or of its predictions for some rows (LentPredictions), which the teammate has lent to
-// this node. It votes on this node in the teammate's place.
+// A LentModel is a snapshot of a teammate's model, or of its predictions for some rows (LentPredictions), which the
+// teammate has lent to this node. It votes on this node in the teammate's place.
 type LentModel struct {
 	Name    string    // the lender's name
 	Version uint32    // version of the lender's card and model
@@ -28,8 +28,8 @@ type LentModel struct {
 	Mailed  bool      `json:"-"` // the user gave this node the copy as a file (--with)
 }
 
-// A LentTable says whether a copy was trained on the same table as this node. Comparing the hashes on the two cards would not
-// work: they are keyed with the team's token, and the copy may have been made under another token.
+// A LentTable says whether a copy was trained on the same table as this node. Comparing the hashes on the two cards
+// would not work: they are keyed with the team's token, and the copy may have been made under another token.
 type LentTable struct {
 	SameCells, SameOrder bool
 	HeldOut              func(row int) ml.Prediction // the out-of-fold vote for a row of this node's table; nil if the copy has none
@@ -40,7 +40,8 @@ type LentPredictions interface {
 	ml.Model
 	CountUnknown(rows []ml.Row) int
 	DifferingColumn(rows []ml.Row) string // names the column that keeps rows from being found, if that is known
-	// WithIDs returns LentPredictions for exactly these rows, which also match by id. ok is false if the ids mean other rows.
+	// WithIDs returns LentPredictions for exactly these rows, which also match by id. ok is false if the ids mean other
+	// rows.
 	WithIDs(rows []ml.Row, ids []string, lent rowmatch.Association) (_ ml.Model, ok bool)
 	Needs(column int) bool                     // reports whether this column is part of the key for looking up a row
 	ByNearestCentroid(*centroids.Set) ml.Model // gives the prediction for the nearest cluster mean, for evaluation; may be nil
@@ -61,8 +62,9 @@ func (m *Member) HasLentModel() bool { return m.Lent != nil && !m.Lent.IsPredict
 // IsMailed reports whether the member is not online, and this node has its copy from a file (--with).
 func (m *Member) IsMailed() bool { return !m.Online && m.Lent != nil && m.Lent.Mailed }
 
-// ByNearestCentroid returns m with an approximate model, for a member that has lent only stored predictions: each row gets the
-// member's prediction for the nearest cluster mean of its training rows. It returns nil if the copy has no such predictions.
+// ByNearestCentroid returns m with an approximate model, for a member that has lent only stored predictions: each row
+// gets the member's prediction for the nearest cluster mean of its training rows. It returns nil if the copy has no
+// such predictions.
 func (m *Member) ByNearestCentroid() *Member {
 	if !m.Lent.IsPredictions() || m.Lent.Profile == nil {
 		return nil
@@ -109,7 +111,8 @@ func (t *Team) IsKnownMember(id identity.ID) bool {
 	return m == v.Self || t.Cluster.IsKnownMember(id) || m != nil && m.Lent != nil && m.Lent.Mailed
 }
 
-// cardsWithLentModels returns the members' cards. An absent member gets the card of its copy, unless it has sent a newer one.
+// cardsWithLentModels returns the members' cards. An absent member gets the card of its copy, unless it has sent a
+// newer one.
 func (f Facts) cardsWithLentModels() map[identity.ID]*Profile {
 	cards, self := maps.Clone(f.Cards), f.Cards[f.Self.ID]
 	for id, c := range f.LentModels {
@@ -146,8 +149,8 @@ func (f Facts) withLenders() []cluster.Member {
 	return members
 }
 
-// chooseLentModel sets m.Lent to the copy c if c has the columns and labels of m's card p. It also sets m.LentInUse, so that c
-// votes for m, unless m is online and may have a newer model.
+// chooseLentModel sets m.Lent to the copy c if c has the columns and labels of m's card p. It also sets m.LentInUse, so
+// that c votes for m, unless m is online and may have a newer model.
 func (m *Member) chooseLentModel(c *LentModel, p *Profile) {
 	if c == nil || !c.Mailed && !p.IsLender() {
 		return

@@ -10,8 +10,8 @@ import (
 	"caucus/node/input"
 )
 
-// A Match grades the evidence that two members were trained on the same table. SameCentroids or higher means the same table.
-// SameOrder or higher also means that their rows can be paired.
+// A Match grades the evidence that two members were trained on the same table. SameCentroids or higher means the same
+// table. SameOrder or higher also means that their rows can be paired.
 type Match uint8
 
 // The matches, the weakest first.

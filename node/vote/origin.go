@@ -38,7 +38,8 @@ const (
 	UpperBound   // bound the voter's score, since leakage can only flatter: it may lower the weight, but never raise it
 )
 
-// origins lists the allowed uses of each origin. mayBeTrained means that the member was, or may have been, trained on the row.
+// origins lists the allowed uses of each origin. mayBeTrained means that the member was, or may have been, trained on
+// the row.
 var origins = [...]struct {
 	name         string
 	uses         Use

@@ -71,8 +71,8 @@ func votes(b vote.Ballot, label int) float64 {
 func probability(b vote.Ballot, label int) float64 { return b.Probabilities[label] }
 func weighted(b vote.Ballot, label int) float64    { return b.Probabilities[label] * b.Weight }
 
-// TestRandomBallotsMatchNaiveCountAndEarlyDecision also tries all that the missing members can still say: none of it may change a label
-// that is decided, and something must change one that is not.
+// TestRandomBallotsMatchNaiveCountAndEarlyDecision also tries all that the missing members can still say: none of it
+// may change a label that is decided, and something must change one that is not.
 func TestRandomBallotsMatchNaiveCountAndEarlyDecision(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for range 1000 {

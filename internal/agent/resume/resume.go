@@ -119,7 +119,8 @@ func commands(nodes, all []*settings.Last) string {
 	return strings.Join(slices.Compact(list), ", or ")
 }
 
-// RestartCommand sets s.Name from the node's name. It returns a function that builds a restart command with one setting changed.
+// RestartCommand sets s.Name from the node's name. It returns a function that builds a restart command with one setting
+// changed.
 func (s *Selection) RestartCommand(name string) func(setting, value string) string {
 	node := (&settings.Last{Folder: s.Last.Folder, Record: settings.Record{Name: name}}).NameAmong(s.others)
 	s.Name = node

@@ -23,7 +23,8 @@ type OutputColumn struct {
 const groupBytes = 32 << 20
 
 // Write writes a Parquet file. next returns a row's cells in the columns that are no copies, and io.EOF after the
-// last row. If from is Parquet, it must have as many rows; otherwise no column may be a copy. The position of from does not matter.
+// last row. If from is Parquet, it must have as many rows; otherwise no column may be a copy. The position of from does
+// not matter.
 func Write(file io.Writer, from *tablefile.Reader, columns []OutputColumn, next func() ([]string, error)) (err error) {
 	defer recoverDamaged(&err)
 	input := &parquetTable{}

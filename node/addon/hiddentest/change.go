@@ -32,8 +32,8 @@ type Settings struct {
 	Dates func() []float64
 }
 
-// An Outcome is the result of Change. Before using it, the caller must have the test's owner confirm Impact.Confirmation, if
-// there is one. It must save State before it offers members the training table.
+// An Outcome is the result of Change. Before using it, the caller must have the test's owner confirm
+// Impact.Confirmation, if there is one. It must save State before it offers members the training table.
 type Outcome struct {
 	State   State
 	Offered *HandOut // nil if nothing is handed out

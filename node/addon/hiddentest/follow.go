@@ -27,8 +27,8 @@ const (
 	maxBoardBytes = 4 << 20
 )
 
-// Leaderboard returns the leaderboard that this node shows: see boardOwner. It returns nil if none is available, or if the audience
-// may not see it.
+// Leaderboard returns the leaderboard that this node shows: see boardOwner. It returns nil if none is available, or if
+// the audience may not see it.
 func (c *Contest) Leaderboard(ctx context.Context, to Audience) *api.Board {
 	switch owner := c.boardOwner(c.team.CurrentView()); {
 	case owner == c.team.CurrentView().Self.ID, owner == "" && to == Owner && c.scorekeeper != nil:

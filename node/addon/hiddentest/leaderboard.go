@@ -46,7 +46,8 @@ func (c *Contest) handleBoard(_ context.Context, _ identity.ID, to []byte) ([]by
 	return json.Marshal(c.scorekeeper.board(Members))
 }
 
-// Forget removes a member from this node's leaderboard, and reports whether it was listed. The archive (ScoreArchive) keeps it.
+// Forget removes a member from this node's leaderboard, and reports whether it was listed. The archive (ScoreArchive)
+// keeps it.
 func (c *Contest) Forget(idOrName string) bool {
 	k := c.scorekeeper
 	if k == nil {
@@ -112,8 +113,8 @@ func (r result) entry(id identity.ID, isNumber, isOwner bool) api.Entry {
 	return e
 }
 
-// referenceName matches the names that a reader could take for Leaderboard.Together or Leaderboard.Always. Scripts join on the
-// names in the CSV file, so "ensemble" and "baseline" stay as they are: their rank tells them from those rows.
+// referenceName matches the names that a reader could take for Leaderboard.Together or Leaderboard.Always. Scripts join
+// on the names in the CSV file, so "ensemble" and "baseline" stay as they are: their rank tells them from those rows.
 var referenceName = regexp.MustCompile(`(?i)\b(together|always)\b`)
 
 // rank sorts the leaderboard, assigns ranks and formats the scores. Equal scores share a rank. A member's short id is

@@ -67,8 +67,9 @@ func (k *scorekeeper) scoreOf(id identity.ID, version string) *api.Mark {
 // MaxSubmissions is how many of a member's models are remembered, by its own node and by the test's owner.
 const MaxSubmissions = 50
 
-// earlierAnswers returns the value for now.Earlier: the hashes of the member's last MaxSubmissions earlier sets of predictions.
-// The list restarts when the test changes. An old model then earns a new score, so going back to it counts as a try.
+// earlierAnswers returns the value for now.Earlier: the hashes of the member's last MaxSubmissions earlier sets of
+// predictions. The list restarts when the test changes. An old model then earns a new score, so going back to it counts
+// as a try.
 func earlierAnswers(old, now result) []uint64 {
 	if old.Tries == 0 || old.Asked != now.Asked {
 		return nil

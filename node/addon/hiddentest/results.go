@@ -277,8 +277,8 @@ func (k *scorekeeper) save() {
 	}
 }
 
-// ScoreArchive returns the leaderboards of all hidden tests that this node has run, oldest first, with exact scores and removed
-// members.
+// ScoreArchive returns the leaderboards of all hidden tests that this node has run, oldest first, with exact scores and
+// removed members.
 func (c *Contest) ScoreArchive() []api.Marks {
 	self, all := c.team.CurrentView().Self, []api.Marks{}
 	for i, kept := range c.State.Tests {

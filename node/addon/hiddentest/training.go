@@ -142,8 +142,8 @@ func hasColumns(names, wanted []string) bool {
 	return !slices.ContainsFunc(wanted, func(name string) bool { return !slices.Contains(names, name) })
 }
 
-// ExportConfirmation returns what the user must confirm before a model leaves that is trained on some hidden rows of the named
-// node. The code stays the same until that node has a new test.
+// ExportConfirmation returns what the user must confirm before a model leaves that is trained on some hidden rows of
+// the named node. The code stays the same until that node has a new test.
 func (s State) ExportConfirmation(node string, rows int) *ConfirmationError {
 	const text = "The model is trained on %s matching the hidden test of your node %s. A copy of it could reveal their labels."
 	var keys []uint64

@@ -36,8 +36,9 @@ func (s *Store) digest() cluster.LabelsDigest {
 	return cluster.LabelsDigest{Rows: len(s.shareable()), Hash: crc32.ChecksumIEEE(text)}
 }
 
-// RecordDigest records the count and checksum that another node announces for its labelled rows. It returns true if the rows have
-// changed and this node uses them (--labels-from). The caller should then fetch them, and pass them to SetPeerRows.
+// RecordDigest records the count and checksum that another node announces for its labelled rows. It returns true if the
+// rows have changed and this node uses them (--labels-from). The caller should then fetch them, and pass them to
+// SetPeerRows.
 func (s *Store) RecordDigest(id identity.ID, name string, digest cluster.LabelsDigest) (fetch bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -54,7 +55,8 @@ func (s *Store) RecordDigest(id identity.ID, name string, digest cluster.LabelsD
 	return s.teachers.Has(id) && o.fetched != digest
 }
 
-// SetPeerRows stores, in memory only, the labelled rows fetched from another node. digest is the value that was passed to RecordDigest.
+// SetPeerRows stores, in memory only, the labelled rows fetched from another node. digest is the value that was passed
+// to RecordDigest.
 func (s *Store) SetPeerRows(id identity.ID, digest cluster.LabelsDigest, rows []Row) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

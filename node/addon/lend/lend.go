@@ -5,8 +5,9 @@
 //	model     a model file, or lent predictions                                             model.go, package lentpredictions
 //	votes     out-of-fold predictions, encrypted for those who have the same table          package heldout
 //
-// A signed model arrives in one of three ways: from its owner (own.go), from a teammate who passes it on (offers.go), or as a file
-// (file.go, mailed.go). In each case it becomes a team.LentModel, which is examined and weighed like any member.
+// A signed model arrives in one of three ways: from its owner (own.go), from a teammate who passes it on (offers.go),
+// or as a file (file.go, mailed.go). In each case it becomes a team.LentModel, which is examined and weighed like any
+// member.
 //
 // An owner stops lending by signing a manifest without a model: a withdrawal. Only an owner's newest manifest counts, so
 // manifests may arrive in any order. transfer.go and download.go move the parts, and store.go stores them.

@@ -94,8 +94,8 @@ func (m *manifest) hasPartsOf(other *manifest) bool {
 	return other != nil && bytes.Equal(m.ModelSum, other.ModelSum) && bytes.Equal(m.VotesSum, other.VotesSum)
 }
 
-// A SignedModel is a complete copy: the signed manifest, and the model and out-of-fold predictions that it names. Any node can
-// verify a signed model and pass it on, without asking the owner.
+// A SignedModel is a complete copy: the signed manifest, and the model and out-of-fold predictions that it names. Any
+// node can verify a signed model and pass it on, without asking the owner.
 type SignedModel struct {
 	*manifest
 	file  []byte   // the model file, or the answers
@@ -127,8 +127,8 @@ func (p *SignedModel) load(old *team.LentModel) (err error) {
 	return nil
 }
 
-// asLentModel converts a loaded signed model to a team.LentModel. own, which may be nil, decrypts the out-of-fold predictions with this
-// node's table.
+// asLentModel converts a loaded signed model to a team.LentModel. own, which may be nil, decrypts the out-of-fold
+// predictions with this node's table.
 func (p *SignedModel) asLentModel(own *heldout.Votes) *team.LentModel {
 	version := uint32(p.Card.Edition.Run) + uint32(p.Card.Edition.Change)
 	return &team.LentModel{

@@ -45,8 +45,8 @@ func newLender(t *team.Team, c Config) *lender {
 	return l
 }
 
-// current returns this node's SignedModel, and signs it anew if the card or the team's token has changed. It returns nil if the
-// node has never lent anything.
+// current returns this node's SignedModel, and signs it anew if the card or the team's token has changed. It returns
+// nil if the node has never lent anything.
 func (l *lender) current() *SignedModel {
 	if l.run == 0 {
 		return nil

@@ -35,8 +35,8 @@ func downloadTopic(name, content string) cluster.Topic {
 
 var errNotHere = errors.New("this node has no such lent model")
 
-// find returns a signed model or withdrawal that this node may send, and for whose manifest matches is true. It searches the
-// borrowed copies, then this node's own. If there is none, it returns an empty SignedModel.
+// find returns a signed model or withdrawal that this node may send, and for whose manifest matches is true. It
+// searches the borrowed copies, then this node's own. If there is none, it returns an empty SignedModel.
 func (e *exchange) find(matches func(*manifest) bool) SignedModel {
 	for _, l := range e.store.snapshot() {
 		if !e.mayPassOn(l) || !matches(l.newest) {

@@ -13,8 +13,8 @@ import (
 // swapped labels or a different unit. For that check, an answers file also has the model's prediction for the mean of each
 // group (cluster) of its training rows. Any member could ask a running node for these anyway.
 
-// AddCentroids asks the model about the mean of each group. s may be nil. It adds nothing if the model fails on such made-up
-// rows, or has a rate limit.
+// AddCentroids asks the model about the mean of each group. s may be nil. It adds nothing if the model fails on such
+// made-up rows, or has a rate limit.
 func (w *Writer) AddCentroids(ctx context.Context, s *centroids.Set) {
 	if s == nil || w.card.MaxRows > 0 {
 		return
@@ -37,8 +37,9 @@ func (w *Writer) AddCentroids(ctx context.Context, s *centroids.Set) {
 	}
 }
 
-// ByNearestCentroid returns an approximation of the lender's model, for exams. For each row, it finds the nearest group in s,
-// and gives the lender's answer for that group's mean. It returns nil if the file has no answers for these groups.
+// ByNearestCentroid returns an approximation of the lender's model, for validation. For each row, it finds the nearest group
+// in s, and gives the lender's answer for that group's mean. It returns nil if the file has no answers for these
+// groups.
 func (m *Model) ByNearestCentroid(s *centroids.Set) ml.Model {
 	if s == nil || len(m.means) == 0 || len(m.means) != len(s.Rows)*m.size {
 		return nil

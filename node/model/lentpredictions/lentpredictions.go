@@ -1,5 +1,5 @@
-// Package lentpredictions stores a model's predictions for fixed rows, such as a competition's test set, without the rows or the model.
-// Whoever has a row can look up its prediction by the row's hash.
+// Package lentpredictions stores a model's predictions for fixed rows, such as a competition's test set, without the
+// rows or the model. Whoever has a row can look up its prediction by the row's hash.
 //
 // The file, since format 7, with numbers in little-endian order:
 //

@@ -1,9 +1,10 @@
 // Package collect gathers and stores the members' predictions on labelled rows, for packages scoring and
 // hiddentest.
 //
-// [VoteSources] chooses between a member and the local copy of its model, [Ask] sends the rows, and [Save] and [Load] persist
-// the predictions. Package hiddentest calls these for one member at a time. The rows of package scoring change between runs,
-// so it uses a [Cache], which asks all voters at once and sends only the rows that they have not answered yet.
+// [VoteSources] chooses between a member and the local copy of its model, [Ask] sends the rows, and [Save] and [Load]
+// persist the predictions. Package hiddentest calls these for one member at a time. The rows of package scoring change
+// between runs, so it uses a [Cache], which asks all voters at once and sends only the rows that they have not answered
+// yet.
 package collect
 
 import (

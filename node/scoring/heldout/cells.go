@@ -40,9 +40,9 @@ func (h *Votes) digestOfColumns(member identity.ID, names []string) string {
 	return rowmatch.ColumnDigest(h.Table, h.Table.Columns, names, h.hashes.Order, string(member))
 }
 
-// UnusedColumns returns the indexes of the columns that a model is known not to rely on. These are the columns that its table t
-// lacks and, for a built-in model fitted on t, those that alone explain under 10% of the target and have low permutation
-// importance.
+// UnusedColumns returns the indexes of the columns that a model is known not to rely on. These are the columns that its
+// table t lacks and, for a built-in model fitted on t, those that alone explain under 10% of the target and have low
+// permutation importance.
 func UnusedColumns(model ml.Model, t *dataset.Dataset) (spare []int) {
 	const little = 0.1
 	card, relies := model.Card(), map[string]bool{}

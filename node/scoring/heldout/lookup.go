@@ -34,8 +34,8 @@ func unmarkChance(predictions []ml.Prediction, chance float64) (trained int) {
 	return 0
 }
 
-// lookUpInFile returns the team.OutOfFoldFunc for a model loaded without its training table. It only clears Trained flags that may
-// be coincidence: the more duplicates the training rows had, the likelier a new row is to equal one.
+// lookUpInFile returns the team.OutOfFoldFunc for a model loaded without its training table. It only clears Trained
+// flags that may be coincidence: the more duplicates the training rows had, the likelier a new row is to equal one.
 func lookUpInFile(m ml.BuiltIn) team.OutOfFoldFunc {
 	chance := chanceInFile(m)
 	return func(_ identity.ID, _ []ml.Row, predictions []ml.Prediction) { unmarkChance(predictions, chance) }
@@ -47,10 +47,10 @@ func chanceInFile(m ml.BuiltIn) float64 {
 	return max(0, 1-distinct*distinct)
 }
 
-// lookUp implements team.OutOfFoldFunc, and keeps an evaluation fair: an asked row that is exactly one of this node's training rows
-// gets its out-of-fold prediction. If many rows match only after rounding or dropping columns, every prediction without an
-// exact match is flagged PartlyTrained. If only the near matches were flagged, the asker could guess cells of this node's table
-// and learn from the flags which guesses are right.
+// lookUp implements team.OutOfFoldFunc, and keeps an evaluation fair: an asked row that is exactly one of this node's
+// training rows gets its out-of-fold prediction. If many rows match only after rounding or dropping columns, every
+// prediction without an exact match is flagged PartlyTrained. If only the near matches were flagged, the asker could
+// guess cells of this node's table and learn from the flags which guesses are right.
 func (h *Votes) lookUp(asker identity.ID, asked []ml.Row, predictions []ml.Prediction) {
 	self, isTrained := h.team.CurrentView().Self, func(p ml.Prediction) bool { return p.Trained }
 	if len(asked) != len(predictions) || len(asked) < self.Least && !slices.ContainsFunc(predictions, isTrained) {

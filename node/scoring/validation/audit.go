@@ -46,8 +46,8 @@ func (r *Result) auditOn(training []Row) []audit.Verdict {
 	if r.tableDoubt != "" {
 		return audit.Run(e)
 	}
-	// The table cannot testify against its own model. Nor need it against the out-of-fold votes of a teammate, whose learned weight
-	// is fitted on them.
+	// The table cannot testify against its own model. Nor need it against the out-of-fold votes of a teammate, whose
+	// learned weight is fitted on them.
 	isAuditable := func(row Row, j int) bool {
 		return j > 0 && r.isAuditable(row, j) && !r.isUsable(vote.LowerWeight, row, j)
 	}
@@ -169,9 +169,9 @@ func (r *Result) auditFigures() (notes []api.EvaluationFinding) {
 	return notes
 }
 
-// lowerByUpperBounds lowers the learned weight of each voter that does worse than the reference on rows that it may have trained
-// on. Leakage can only flatter, so such errors are real. Only leak-free votes of the reference count, and each voter is
-// compared with it alone, so a model that has memorised the rows costs nobody any weight.
+// lowerByUpperBounds lowers the learned weight of each voter that does worse than the reference on rows that it may
+// have trained on. Leakage can only flatter, so such errors are real. Only leak-free votes of the reference count, and
+// each voter is compared with it alone, so a model that has memorised the rows costs nobody any weight.
 func (r *Result) lowerByUpperBounds(learned []float64, rows []Row, reference int) {
 	for j := range learned {
 		var pairs weight.ValidationSet

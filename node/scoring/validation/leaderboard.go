@@ -141,7 +141,8 @@ func (r *Result) scoredRows() ([]Row, finding.Kind) {
 }
 
 // AddFile scores rows of a test file, using the vote weights learnt so far. It returns a FileResult for each member whose
-// score on this node's table the file confirms or refutes, and for each member with leakage whose learned weight it could measure.
+// score on this node's table the file confirms or refutes, and for each member with leakage whose learned weight it
+// could measure.
 func (b *LeaderboardBuilder) AddFile(rows []Row) map[identity.ID]FileResult {
 	old, factors, anyone := b.credibility, b.factors(b.Learned), b.combiner
 	anyone.For = api.ForAnyone

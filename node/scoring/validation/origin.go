@@ -5,8 +5,8 @@ import (
 	"caucus/node/vote"
 )
 
-// OriginOnTrainingRows says whether m's votes on this node's training rows are fair evidence: m may have trained on them, held them out,
-// or never seen them. It judges only by the two model cards.
+// OriginOnTrainingRows says whether m's votes on this node's training rows are fair evidence: m may have trained on
+// them, held them out, or never seen them. It judges only by the two model cards.
 func OriginOnTrainingRows(m *team.Member) vote.Origin {
 	switch {
 	case m.HasOurFolds():
@@ -48,9 +48,9 @@ func OriginOf(m *team.Member, claimed vote.Origin, isOwnRow bool) vote.Origin {
 	return OriginOnTrainingRows(m)
 }
 
-// NeedsCentroids returns the voters whose votes on this node's training rows are unavailable or unusable. They must predict the
-// mean of each row's cluster instead, or their effect on this node's predictions would be unknown. Voters that fail
-// their own check are left out: lowerLeaks mutes them.
+// NeedsCentroids returns the voters whose votes on this node's training rows are unavailable or unusable. They must
+// predict the mean of each row's cluster instead, or their effect on this node's predictions would be unknown. Voters
+// that fail their own check are left out: lowerLeaks mutes them.
 func (e *Evidence) NeedsCentroids() map[*team.Member]bool {
 	needs, credibility := map[*team.Member]bool{}, e.review(nil)
 	for j, m := range e.View.Voters {

@@ -127,7 +127,8 @@ func (r *Result) measureOwnRows(all []Row, doubts map[identity.ID]compare.Mismat
 	own.Mismatches = doubts
 	factors := r.equalFactors()
 	// Find out which sorts of teammates voted. stacked is true if a teammate's weight is fitted on this node's training
-	// table. apart is true if a teammate's weight cannot be fitted there; only then does this node's vote get a self weight.
+	// table. apart is true if a teammate's weight cannot be fitted there; only then does this node's vote get a self
+	// weight.
 	var stacked, apart, otherTable bool
 	for j, m := range v.Voters {
 		stopped := r.isStopped(m, doubts)

@@ -10,9 +10,10 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// FindRecodedClasses finds voters that seem to use other names for this node's classes, such as 1/2 for 0/1: their rows resemble this
-// node's, and their label set differs but has the same size. known[j] has voter j's labels as indexes into labels; voter 0
-// is this node. With more than two label sets, the members simply know different classes, and FindRecodedClasses finds nothing.
+// FindRecodedClasses finds voters that seem to use other names for this node's classes, such as 1/2 for 0/1: their rows
+// resemble this node's, and their label set differs but has the same size. known[j] has voter j's labels as indexes
+// into labels; voter 0 is this node. With more than two label sets, the members simply know different classes, and
+// FindRecodedClasses finds nothing.
 func FindRecodedClasses(set weight.ValidationSet, labels []string, known [][]int) (voters []int, doubt Mismatch) {
 	own, other := slices.Sorted(slices.Values(known[0])), []int(nil)
 	for j, its := range known {

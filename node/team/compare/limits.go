@@ -24,7 +24,7 @@ const (
 	// minCodesDensity tells a member with other names for the same classes (0/1 for no/yes) from one with other classes. Take
 	// this node's rows whose label the member lacks: only the first kind of member has training data near them. So its mean
 	// weight.Location.Density on those rows must reach this value. Members with the same classes mostly reach 0.5 to 0.95.
-	// Those with other kinds of flower, wine or digit (two each) reach at most 0.55, and mostly under 0.35. FindRecodedClasses also
-	// requires a minimum number of such rows.
+	// Those with other kinds of flower, wine or digit (two each) reach at most 0.55, and mostly under 0.35.
+	// FindRecodedClasses also requires a minimum number of such rows.
 	minCodesDensity = 0.5
 )

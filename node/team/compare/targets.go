@@ -44,8 +44,8 @@ func fitsBetter(before, after []float64, zScore float64) bool {
 		weight.ZScore(gains) > minZScore && zScore > minZScore
 }
 
-// CheckScale checks whether a voter's numbers correlate with the true ones, but on another scale. That only causes a warning,
-// since valid tables can also differ in this way.
+// CheckScale checks whether a voter's numbers correlate with the true ones, but on another scale. That only causes a
+// warning, since valid tables can also differ in this way.
 func CheckScale(set weight.ValidationSet, voter int, target string) Mismatch {
 	set = familiarRows(set, voter)
 	var predicted, truth, before, after []float64
@@ -69,7 +69,8 @@ func CheckScale(set weight.ValidationSet, voter int, target string) Mismatch {
 	return Mismatch{Text: fmt.Sprintf(text, way, cmp.Or(target, "the target"), ml.Round(times, times))}
 }
 
-// CheckSwappedClasses checks whether a voter's labels are swapped: whether a permutation of them fits the true labels clearly better.
+// CheckSwappedClasses checks whether a voter's labels are swapped: whether a permutation of them fits the true labels
+// clearly better.
 func CheckSwappedClasses(set weight.ValidationSet, voter int, labels []string, known []int) Mismatch {
 	set = slices.DeleteFunc(familiarRows(set, voter), func(row weight.Row) bool { return !slices.Contains(known, row.Label) })
 	pairs := pairLabels(set, voter)

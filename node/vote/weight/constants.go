@@ -26,8 +26,8 @@ const (
 
 	// DefaultPower is the exponent that sharpens the team's probabilities, since a mean of independent models is
 	// underconfident. The "owners" benchmark with 30 rows scores 0.949 (0.953 with an exponent of 1.25). Imbalanced classes
-	// are sharpened less (see ClassImbalance). On fifteen public tables, each split among three members, the log loss is 0.317; it is
-	// 0.324 with a fixed exponent, and also with none.
+	// are sharpened less (see ClassImbalance). On fifteen public tables, each split among three members, the log loss
+	// is 0.317; it is 0.324 with a fixed exponent, and also with none.
 	DefaultPower = 1.5
 
 	// These keep the weights from overfitting a few labelled rows. In FitWeights, each member starts with learnedPriorRows
@@ -38,9 +38,9 @@ const (
 	powerPenalty     = 10
 	minProbability   = 0.001
 
-	// ValidationSet.Stack pulls its weights towards those from FitWeights, which count as much as stackPriorRows rows of evidence. The
-	// worst of 700 simulated teams of three on 20 public tables then has 1.05 times the error of plain stacking (1.06 with
-	// stackPriorRows = 0; 1.12 with FitWeights alone).
+	// ValidationSet.Stack pulls its weights towards those from FitWeights, which count as much as stackPriorRows rows
+	// of evidence. The worst of 700 simulated teams of three on 20 public tables then has 1.05 times the error of plain
+	// stacking (1.06 with stackPriorRows = 0; 1.12 with FitWeights alone).
 	//
 	// The best member may go offline, so the others must keep some weight. The share stackPriorShare of the result comes from
 	// the weights from FitWeights, and each voter gets at least stackMinShare of an equal share.

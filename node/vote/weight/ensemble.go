@@ -176,8 +176,8 @@ func (f Formula) power(ballots []vote.Ballot, weights []float64) float64 {
 	return f.Power / DefaultPower * math.Pow(usual, 1-min(same/pairs, 1))
 }
 
-// ClassImbalance measures the class imbalance of y: 0 for equally frequent labels, and near 1 if one label has nearly all rows. It is
-// 1 minus the square of the normalised Gini impurity, rounded to two decimals.
+// ClassImbalance measures the class imbalance of y: 0 for equally frequent labels, and near 1 if one label has nearly
+// all rows. It is 1 minus the square of the normalised Gini impurity, rounded to two decimals.
 func ClassImbalance(y []int, labels int) float64 {
 	if labels < 2 {
 		return 0

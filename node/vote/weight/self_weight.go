@@ -130,7 +130,8 @@ func (e ValidationSet) OwnPredictions() []vote.Result {
 	return own
 }
 
-// PersonalPredictions returns the ensemble's predictions as with --for me: this node's own vote gets its full extra weight on each row.
+// PersonalPredictions returns the ensemble's predictions as with --for me: this node's own vote gets its full extra
+// weight on each row.
 func (e ValidationSet) PersonalPredictions(f Formula, team []vote.Result) []vote.Result {
 	f.ForMe = true
 	answers := make([]vote.Result, len(e))

@@ -299,7 +299,8 @@ func (s *Space) countNear(distances []float64) []float64 {
 	return distances
 }
 
-// localCredit returns how well each member predicts near a row: the mean of Centroid.Scores, weighted by countNear's result.
+// localCredit returns how well each member predicts near a row: the mean of Centroid.Scores, weighted by countNear's
+// result.
 func (s *Space) localCredit(near []float64) []float64 {
 	scores, measured := make([]float64, len(s.members)), make([]float64, len(s.members))
 	for j, m := range s.members {

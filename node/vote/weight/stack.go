@@ -6,9 +6,9 @@ import (
 	"gonum.org/v1/gonum/floats"
 )
 
-// Stack redistributes the given voters' weights, learned[j], to minimise the squared error of their weighted mean. The total
-// stays the same. This is stacking, with a ridge penalty towards the old weights. It uses the rows on which all these
-// voters vote, and changes nothing if there are too few.
+// Stack redistributes the given voters' weights, learned[j], to minimise the squared error of their weighted mean. The
+// total stays the same. This is stacking, with a ridge penalty towards the old weights. It uses the rows on which all
+// these voters vote, and changes nothing if there are too few.
 //
 // FitWeights alone stays too close to equal weights: on 150 rows, its error is up to 1.22 times that of stacking.
 func (e ValidationSet) Stack(learned []float64, voters []int) {

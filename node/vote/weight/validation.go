@@ -66,9 +66,9 @@ func (e ValidationSet) medianError() float64 {
 	return max(errors[len(errors)/2], tiny)
 }
 
-// FitWeights returns a multiplier for each voter's weight; their mean is 1. It fits them like the weights of a mixture model,
-// by expectation-maximisation (EM). A voter's multiplier rises if its share of the probability that the team gives to the
-// true targets is larger than its share of the weight.
+// FitWeights returns a multiplier for each voter's weight; their mean is 1. It fits them like the weights of a mixture
+// model, by expectation-maximisation (EM). A voter's multiplier rises if its share of the probability that the team
+// gives to the true targets is larger than its share of the weight.
 func (e ValidationSet) FitWeights(voters int) []float64 {
 	const steps = 200
 	learned := slices.Repeat([]float64{1}, voters)
@@ -115,8 +115,9 @@ func (e ValidationSet) castVotes() [][]castVote {
 	return rows
 }
 
-// accumulate is the expectation step of FitWeights for one row. earned[j] gets voter j's share of the true target's likelihood.
-// promised[j] gets its share of the weight divided by learned[j], so that earned[j]/promised[j] is the new learned weight.
+// accumulate is the expectation step of FitWeights for one row. earned[j] gets voter j's share of the true target's
+// likelihood. promised[j] gets its share of the weight divided by learned[j], so that earned[j]/promised[j] is the new
+// learned weight.
 func accumulate(votes []castVote, learned, earned, promised []float64) {
 	credit, weight := 0.0, 0.0
 	for _, v := range votes {
