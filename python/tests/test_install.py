@@ -45,10 +45,19 @@ def python(tmp_path: pathlib.Path) -> pathlib.Path:
     return tmp_path / "venv/bin/python"
 
 
+def unoptimised_go() -> pathlib.Path:
+    """Write Go settings that compile faster. pip brings another version of Go, which compiles all libraries again."""
+    own = pathlib.Path(subprocess.check_output(["go", "env", "GOENV"], text=True).strip())
+    settings = pathlib.Path("go.env").absolute()
+    settings.write_text((own.read_text() if own.is_file() else "") + "\nGOFLAGS='-gcflags=all=-N -l -dwarf=false'\n")
+    return settings
+
+
 @pytest.mark.parametrize("source", ["*.whl", "*.tar.gz", "git"])
 def test_pip_installs_without_go(source: str, dist: pathlib.Path, python: pathlib.Path) -> None:
     [requirement] = ["git+" + ROOT.as_uri()] if source == "git" else dist.glob(source)
-    run(python, "-m", "pip", "install", requirement, PATH=str(python.parent), GOROOT="", GOGC="400")
+    go = {"GOROOT": "", "GOGC": "400", "GOENV": str(unoptimised_go())}
+    run(python, "-m", "pip", "install", requirement, PATH=str(python.parent), **go)
     run(python, "-c", VOTE, PATH="")
 
 
