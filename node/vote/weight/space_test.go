@@ -5,6 +5,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"os"
+	"reflect"
 	"slices"
 	"testing"
 
@@ -196,6 +197,23 @@ func TestAHundredthOfTheRowsHasLittleWeight(t *testing.T) {
 		}
 		if share >= 0.1 {
 			t.Fatalf("among %d members, %d rows have the weight %.2f", len(team), few, share)
+		}
+	}
+}
+
+// CI runs only the tests that end in InParallel with the race detector inside this package.
+func TestManyRowsAreLocatedInParallel(t *testing.T) {
+	member := func(mean float64) weight.MemberData {
+		return weight.MemberData{Has: []bool{true}, Centroids: []weight.Centroid{{Rows: 50, Means: []float64{mean}}}}
+	}
+	space := weight.NewSpace([]int{0}, []weight.MemberData{member(0.2), member(0.7)})
+	rows, groups := make([][]weight.Cell, 2500), make([]int, 2500)
+	for i := range rows {
+		rows[i], groups[i] = []weight.Cell{{Known: true, X: float64(i) / 2500}}, i%2-1
+	}
+	for i, got := range space.Locate(rows, groups) {
+		if want := space.Locate(rows[i:i+1], groups[i:i+1])[0]; !reflect.DeepEqual(got, want) {
+			t.Fatalf("row %d: got %v, and alone %v", i, got, want)
 		}
 	}
 }
