@@ -1,6 +1,6 @@
 //go:build lint
 
-// Typecheck reports the type errors of Caucus and its tests on other systems:
+// Typecheck reports the type errors of Caucus and its quick tests on other systems:
 //
 //	go run -tags lint ./tests/typecheck darwin
 //
