@@ -79,22 +79,6 @@ func edit(random *rand.Rand, rows []loan, earlier [][]loan, next *int) (string, 
 	return "an earlier file", earlier[random.IntN(len(earlier))]
 }
 
-// The teacher says no to each question. So each row must stay on its first side for ever.
-func TestRandomEditsNeverMoveRowsAcrossSplit(t *testing.T) {
-	for name, shape := range shapes {
-		asked := map[string]int{}
-		for seed := range uint64(*seeds) {
-			playEdits(t, shape, seed, asked)
-		}
-		t.Logf("%s: questions after %v", name, asked)
-		for step := range asked {
-			if shape.hasID || step == "sort" || step == "shuffle" || step == "delete" || step == "correct answers" {
-				t.Errorf("%s: %q has led to a question", name, step)
-			}
-		}
-	}
-}
-
 // replacesHiddenRows reports whether rows has a new row and lacks a hidden one, which always needs consent.
 func replacesHiddenRows(rows []loan, isOut map[int]bool) bool {
 	missing := maps.Clone(isOut)

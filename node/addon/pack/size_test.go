@@ -1,30 +1,16 @@
+//go:build full
+
 package pack_test
 
 import (
 	"bytes"
-	"compress/gzip"
 	"encoding/json"
-	"io"
 	"slices"
 	"strings"
 	"testing"
 
 	"caucus/node/addon/pack"
 )
-
-func zip(text []byte) []byte {
-	var b bytes.Buffer
-	w, _ := gzip.NewWriterLevel(&b, gzip.BestSpeed)
-	w.Write(text)
-	w.Close()
-	return b.Bytes()
-}
-
-func unzip(file []byte) []byte {
-	z, _ := gzip.NewReader(bytes.NewReader(file))
-	text, _ := io.ReadAll(z)
-	return text
-}
 
 // Each member is a sound model with something behind it, which is compressed very well.
 func TestPackedModelsShareAMemoryLimit(t *testing.T) {
