@@ -73,7 +73,7 @@ class Pool:
     def __init__(self) -> None:
         self._running: weakref.WeakValueDictionary[tuple[bytes, str], Process] = weakref.WeakValueDictionary()
         self._kept: list[Process] = []  # the latest first
-        self._lock = lock = threading.Lock()
+        self._lock = lock = threading.RLock()  # gevent starts a node with os.fork, so the holder runs the hooks
         if hasattr(os, "register_at_fork"):  # a fork during a start would inherit the node's pipe, and a held lock
             os.register_at_fork(before=lock.acquire, after_in_parent=lock.release, after_in_child=lock.release)
 

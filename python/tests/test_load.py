@@ -123,3 +123,18 @@ def die(*_):
 {patch}
 die(caucus.load(FILE))
 """, temp) == "1\n"
+
+
+@pytest.mark.current
+@pytest.mark.parametrize("first", ["", "import caucus"], ids=["patched first", "imported first"])
+def test_greenlets_of_gevent_load_and_predict(first: str) -> None:
+    code = f"""
+{first}
+import gevent.monkey
+gevent.monkey.patch_all()
+import caucus
+jobs = [gevent.spawn(caucus.load, {str(FILE)!r}) for _ in range(2)]
+print([job.get().predict({ROWS}) for job in jobs])
+"""
+    done = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, timeout=60)
+    assert (done.stdout, done.stderr) == ("[[0, 2], [0, 2]]\n", "")
