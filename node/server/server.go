@@ -20,6 +20,7 @@ import (
 	"caucus/node/consensus"
 	"caucus/node/event"
 	"caucus/node/privacy"
+	_ "caucus/node/server/ginmode" // runs before Gin reads the environment
 	"caucus/node/server/web"
 	"caucus/node/team"
 )
