@@ -158,6 +158,13 @@ func (e *exchange) hear(from identity.ID, offers []offer) {
 		e.heard[from] = map[identity.ID]heardOffer{}
 	}
 	heard := e.heard[from]
+	if len(heard)+len(offers) > maxOwners { // make room: the sender may have dropped old withdrawals
+		isOffered := map[identity.ID]bool{}
+		for _, o := range offers {
+			isOffered[o.Owner] = true
+		}
+		maps.DeleteFunc(heard, func(owner identity.ID, _ heardOffer) bool { return !isOffered[owner] })
+	}
 	for _, o := range offers {
 		old, isKnown := heard[o.Owner]
 		if isKnown && o.Edition.After(old.Edition) || !isKnown && len(heard) <= maxOwners {

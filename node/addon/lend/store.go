@@ -24,7 +24,9 @@ const (
 	manifestFolder = "manifests" // the newest manifests: they change more often than the copy, and outlive it; since format 7
 )
 
-const maxOwners = 500 // owners that a node keeps track of, including those who have withdrawn their copy
+// maxOwners is how many owners a node keeps track of, including those who have withdrawn their copy. A further owner
+// replaces the oldest withdrawal.
+const maxOwners = 500
 
 var errNoRoom = fmt.Errorf("this node has reached its limit of %d lent models", lent.MaxCopies)
 
@@ -165,8 +167,14 @@ func (c *Store) setManifest(m *manifest) error {
 	switch {
 	case !m.edition().After(l.newest.edition()):
 		return nil
-	case !isKnown && len(c.loans) >= maxOwners, !m.isWithdrawal() && !hasRoom(c.loans, m.owner):
+	case !m.isWithdrawal() && !hasRoom(c.loans, m.owner):
 		return errNoRoom
+	case !isKnown && len(c.loans) >= maxOwners:
+		oldest := c.oldestWithdrawal()
+		if oldest == nil || m.isWithdrawal() && !m.Time.After(oldest.Time) { // or teammates would trade old ones forever
+			return errNoRoom
+		}
+		c.forget(oldest.owner)
 	}
 	saved := [][]byte{m.signed}
 	if l.signedModel != nil && !m.isWithdrawal() && !m.hasPartsOf(l.signedModel.manifest) { // the old copy votes until the new one is here
@@ -176,6 +184,24 @@ func (c *Store) setManifest(m *manifest) error {
 	c.write(manifestFolder, m.owner, text)
 	c.apply(m)
 	return nil
+}
+
+// oldestWithdrawal returns nil if there is none. The caller must hold c.mu.
+func (c *Store) oldestWithdrawal() (oldest *manifest) {
+	for _, l := range c.loans {
+		if l.newest.isWithdrawal() && (oldest == nil || l.newest.Time.Before(oldest.Time)) {
+			oldest = l.newest
+		}
+	}
+	return oldest
+}
+
+// forget deletes all that this node has from an owner. The caller must hold c.mu.
+func (c *Store) forget(id identity.ID) {
+	delete(c.loans, id)
+	delete(c.downloads, id)
+	c.remove(lentFolder, id)
+	c.remove(manifestFolder, id)
 }
 
 // apply records m as the newest manifest of its owner. If m names a new model or new votes, the old copy keeps voting until
@@ -263,10 +289,7 @@ func (c *Store) Prune(isLent func(identity.ID, team.Edition) bool) {
 		}
 		c.mu.Lock()
 		if c.loans[id] == l {
-			delete(c.loans, id)
-			delete(c.downloads, id)
-			c.remove(lentFolder, id)
-			c.remove(manifestFolder, id)
+			c.forget(id)
 		}
 		c.mu.Unlock()
 	}
