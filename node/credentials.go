@@ -3,6 +3,9 @@ package node
 import (
 	"fmt"
 	"os"
+	"strconv"
+	"sync"
+	"time"
 
 	"caucus/node/api"
 )
@@ -37,3 +40,15 @@ func (n *Node) rotatePassword() error {
 	}
 	return nil
 }
+
+// registerStarting lets commands wait for the node of a port, which may first have to train. end may be called again.
+func registerStarting(c Config, port int) (end func()) {
+	starting := api.Running{URL: localURL(port), Password: c.Folder.Password(), Started: time.Now()}
+	remove, err := starting.SaveStarting(c.Machine)
+	if err != nil { // register fails likewise, and reports it
+		return func() {}
+	}
+	return sync.OnceFunc(remove)
+}
+
+func localURL(port int) string { return "http://localhost:" + strconv.Itoa(port) }

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -89,7 +88,7 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 		}
 		n.onClose(n.port.Close)
 	}
-	n.url = "http://localhost:" + strconv.Itoa(n.port.localPort)
+	n.url = localURL(n.port.localPort)
 	n.finder = c.finder(n.url)
 
 	background, stop := context.WithCancel(context.WithoutCancel(ctx))

@@ -37,6 +37,7 @@ type Port struct {
 	http         *http.Server
 	failed       chan error // receives an error if the HTTP server stops unexpectedly
 	unregister   func()     // removes the node from the list of running nodes; nil before the first start
+	endStarting  func()     // removes it from the list of starting nodes
 	drainTimeout time.Duration
 	stopping     context.Context // cancelled when Close begins
 	stop         context.CancelFunc
@@ -91,6 +92,7 @@ func OpenPort(c Config) (*Port, error) {
 		inFlight:     new(sync.WaitGroup),
 	}
 	p.turn.isFirst = true
+	p.endStarting = registerStarting(c, p.localPort)
 	p.stopping, p.stop = context.WithCancel(context.Background())
 	p.http = server.NewHTTP(http.HandlerFunc(p.answer))
 	p.http.ConnContext = func(ctx context.Context, conn net.Conn) context.Context {
@@ -112,9 +114,14 @@ func (p *Port) address() *net.TCPAddr { return p.listeners[0].Addr().(*net.TCPAd
 
 func (p *Port) isStopping() bool { return p.stopping.Err() != nil }
 
-// joinPaths are what a starting node asks of another. They fail until the first node runs, or two nodes that join each other
-// would both wait.
-var joinPaths = []string{"/gossip", "/hand-out", "/card"}
+// isJoinRequest reports whether r is what a starting node asks of another. That fails until the first node runs, or two
+// nodes that join each other would both wait.
+func isJoinRequest(r *http.Request) bool {
+	if r.URL.Path == "/card" {
+		return r.URL.Query().Has("joining") // see api.Client.CardForJoining
+	}
+	return r.URL.Path == "/gossip" || r.URL.Path == "/hand-out"
+}
 
 // answer passes a request to the current node. Nobody waits for event streams, and the cluster closes /gossip itself. A restart
 // neither waits for /settings, /monitor and uploads, nor cuts them off.
@@ -146,7 +153,7 @@ func (p *Port) answer(w http.ResponseWriter, r *http.Request) {
 	}
 	switch {
 	case !t.hasBegun() && server.AnswerProbe(w, r):
-	case t.isFirst && !t.hasBegun() && slices.Contains(joinPaths, path):
+	case t.isFirst && !t.hasBegun() && isJoinRequest(r):
 		cutOff()
 	case t.awaitHandler(r.Context(), p.stopping):
 		t.handler.ServeHTTP(w, r)
@@ -182,6 +189,7 @@ func (t *turn) awaitHandler(request, stopping context.Context) bool {
 func (p *Port) begin(handler http.Handler) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	p.endStarting()
 	p.turn.handler = handler
 	close(p.turn.begun)
 }
@@ -224,6 +232,7 @@ func (p *Port) Close() error {
 	if p.isStopping() {
 		return nil
 	}
+	p.endStarting()
 	if p.unregister != nil { // do this before freeing the port: the next node on it registers under the same file name
 		p.unregister()
 		p.events.End() // before the streams are cut off

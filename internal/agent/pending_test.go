@@ -14,7 +14,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"caucus/cluster/identity"
 	"caucus/internal/terminal"
+	"caucus/node/addon/hiddentest"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 )
@@ -72,6 +74,30 @@ func TestUnresponsiveInviterDoesNotBlockStartup(t *testing.T) {
 		if !di.start().sees("ana") || !*di.settings().Here {
 			t.Errorf("the join is forgotten:\n%s", di.Terminal())
 		}
+	})
+}
+
+func TestClientsWaitForAStartingMember(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana := newPerson(t, "ana").serve()
+		link := ana.link().String()
+		bo := newPerson(t, "bo").serve("--join", link)
+		own := bo.link()
+		thaw := ana.freeze()
+		defer thaw()
+		_, started := bo.startInBackground("--join", link)
+
+		begin := time.Now()
+		for _, link := range []identity.Link{own, {URL: own.URL}} {
+			_, err := hiddentest.FetchOffer(t.Context(), ana.Browser.Machine, link)
+			if took := time.Since(begin); err == nil || took > time.Second {
+				t.Errorf("a joining node has waited %v for another: %v", took, err)
+			}
+		}
+		if card, err := api.NewClient(own.URL, "").On(ana.Browser.Machine).Card(t.Context()); card.Name != "bo" {
+			t.Errorf("a client got no card: %v", err)
+		}
+		bo.check(<-started)
 	})
 }
 

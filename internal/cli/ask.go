@@ -41,8 +41,8 @@ func asking(command func(*asker) *cobra.Command) *cobra.Command {
 }
 
 // client returns a client of the node to ask, with its password if it runs on this machine.
-func (a *asker) client() (*api.Client, error) {
-	running, err := api.FindRunning(thisHost.Machine)
+func (a *asker) client(ctx context.Context) (*api.Client, error) {
+	running, err := findRunning(ctx, a.node)
 	if err != nil {
 		return nil, err
 	}
@@ -99,7 +99,7 @@ func namesModel(arg string) bool {
 
 // ask sends one request to the node, and shows the reply to people or prints it as JSON.
 func ask[T any](cmd *cobra.Command, a *asker, request func(context.Context, *api.Client) (T, error), show func(T)) error {
-	c, err := a.client()
+	c, err := a.client(cmd.Context())
 	if err != nil {
 		return err
 	}

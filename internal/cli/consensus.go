@@ -130,7 +130,7 @@ func answerFile(ctx context.Context, f batch.File, a *asker, o api.Options) erro
 		return usageError("--like writes only the columns of the sample: leave out --check and --sure")
 	}
 	connect := func() (*api.Client, error) {
-		c, err := a.client()
+		c, err := a.client(ctx)
 		if err != nil {
 			return nil, err
 		}

@@ -16,7 +16,7 @@ func doctorCommand(a *asker) *cobra.Command {
 		Short: "Check a node's network, team and model, and suggest fixes",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			c, err := a.client()
+			c, err := a.client(cmd.Context())
 			var findings []api.Finding
 			if err == nil {
 				findings, err = c.Doctor(cmd.Context())

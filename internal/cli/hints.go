@@ -20,7 +20,7 @@ func hintsCommand() *cobra.Command {
 		Short: "Print commands to try with your running node",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			c, err := a.client()
+			c, err := a.client(cmd.Context())
 			if err != nil {
 				return err
 			}

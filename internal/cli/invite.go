@@ -28,7 +28,7 @@ func inviteCommand(a *asker) *cobra.Command {
 				return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Credentials, error) { return c.Credentials(ctx) },
 					func(c api.Credentials) { fmt.Println(clean(c.MetricsToken)) })
 			case password || page:
-				return printPassword(a, page)
+				return printPassword(cmd.Context(), a, page)
 			}
 			return ask(cmd, a, getMembers, func(m api.Members) {
 				if fmt.Println(describe.JoinCommand(m.Invitation)); m.InvitationNote != "" {
@@ -56,7 +56,7 @@ func inviteCommand(a *asker) *cobra.Command {
 // showOmittedDrops names the dropped columns that the table lacks. The invitation omits them, since a release before
 // 0.10.0 would refuse it for the same table.
 func showOmittedDrops(ctx context.Context, a *asker) {
-	c, err := a.client()
+	c, err := a.client(ctx)
 	if err != nil {
 		return
 	}
@@ -66,8 +66,8 @@ func showOmittedDrops(ctx context.Context, a *asker) {
 	}
 }
 
-func printPassword(a *asker, asLink bool) error {
-	c, err := a.client()
+func printPassword(ctx context.Context, a *asker, asLink bool) error {
+	c, err := a.client(ctx)
 	switch {
 	case err != nil:
 		return err
@@ -88,8 +88,9 @@ func findNodeCommand() *cobra.Command {
 		Short:  "Print the link to the web UI of a node on this machine",
 		Hidden: true,
 		Args:   cobra.ExactArgs(1),
-		RunE: func(_ *cobra.Command, args []string) error {
-			running, err := api.FindRunning(thisHost.Machine)
+		RunE: func(cmd *cobra.Command, args []string) error {
+			isMeant := func(r api.Running) bool { return api.Fingerprint(r.Password) == args[0] }
+			running, err := findRunningAfter(cmd.Context(), isMeant)
 			if err != nil {
 				return err
 			}

@@ -146,7 +146,11 @@ func healthcheckCommand() *cobra.Command {
 		Short: "Check that a node is ready (exit code 0), for containers",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			c, err := a.client()
+			running, err := api.FindRunning(thisHost.Machine) // a probe does not wait for a starting node
+			if err != nil {
+				return err
+			}
+			c, err := a.find(running)
 			if err != nil {
 				return err
 			}

@@ -33,7 +33,7 @@ sends nothing for a minute.`,
 			if len(args) == 1 {
 				a.node = args[0]
 			}
-			c, err := a.client()
+			c, err := a.client(cmd.Context())
 			if err != nil {
 				return err
 			}

@@ -69,7 +69,7 @@ flags of "caucus serve". Given a .caucus file, report what the file contains.`,
 }
 
 func (a *asker) privacyReport(ctx context.Context) (api.Sheet, error) {
-	c, err := a.client()
+	c, err := a.client(ctx)
 	if err != nil {
 		return api.Sheet{}, fmt.Errorf("%w. To see what would leave, pass your table: caucus privacy lab.csv", err)
 	}

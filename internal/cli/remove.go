@@ -75,7 +75,7 @@ func leaveCommand() *cobra.Command {
 		Long:  "Leave your team. Your node keeps running alone, and the others don't wait for it. This also ends a pending join.",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			c, err := a.client()
+			c, err := a.client(cmd.Context())
 			if err != nil {
 				return err
 			}

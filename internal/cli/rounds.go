@@ -57,7 +57,7 @@ func roundCells(r api.Round) []string {
 
 // followRounds prints each round once, as it arrives. It polls, which also works with nodes of earlier releases.
 func followRounds(ctx context.Context, a *asker) error {
-	c, err := a.client()
+	c, err := a.client(ctx)
 	if err != nil {
 		return err
 	}

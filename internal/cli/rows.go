@@ -46,7 +46,7 @@ func (a *asker) namesInput(ctx context.Context, arg string, saves bool) bool {
 	if !looksLikePath {
 		return false
 	}
-	c, err := a.client()
+	c, err := a.client(ctx)
 	if err != nil {
 		return false // predicting the row reports it
 	}
@@ -97,7 +97,7 @@ func (a *asker) readRow(ctx context.Context, args []string) (api.Features, error
 	if len(args) > 0 {
 		return readRow(args)
 	}
-	if c, err := a.client(); err == nil {
+	if c, err := a.client(ctx); err == nil {
 		ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 		defer cancel()
 		if card, err := c.Card(ctx); err == nil && len(card.Columns) > 0 {

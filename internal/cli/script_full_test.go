@@ -7,10 +7,22 @@ import (
 	"net"
 	"os"
 	"testing"
+
+	"caucus/cluster/identity"
 )
 
 func TestScriptVariations(t *testing.T) {
-	runScripts(t, "testdata/full", map[string]string{"QUIET": quietAddress(t)})
+	runScripts(t, "testdata/full", map[string]string{"QUIET": quietAddress(t), "FROZEN": frozenLink(t)})
+}
+
+// frozenLink returns a join link whose port takes connections, but never answers.
+func frozenLink(t *testing.T) string {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { l.Close() })
+	return identity.Link{URL: "http://" + l.Addr().String(), Token: new(identity.NewToken())}.String()
 }
 
 // quietAddress returns a free address for one script to use twice. Its port is too low for the system to give it to others.

@@ -37,7 +37,7 @@ func stopCommand() *cobra.Command {
 }
 
 func stop(ctx context.Context, name string) error {
-	running, err := api.FindRunning(thisHost.Machine)
+	running, err := findRunning(ctx, name)
 	if err != nil {
 		return err
 	}

@@ -102,6 +102,11 @@ func (c *Client) Card(ctx context.Context) (Card, error) {
 	return call[Card](ctx, c, http.MethodGet, "/card", nil)
 }
 
+// CardForJoining is like Card, but fails at once if the node is still starting: it may be waiting for the caller.
+func (c *Client) CardForJoining(ctx context.Context) (Card, error) {
+	return call[Card](ctx, c, http.MethodGet, "/card?joining", nil)
+}
+
 // RedactedCard is like Card, but returns the card as teammates get it: without rare categories and exact ranges.
 func (c *Client) RedactedCard(ctx context.Context) (Card, error) {
 	return call[Card](ctx, c, http.MethodGet, "/card?told", nil)

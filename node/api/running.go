@@ -34,9 +34,22 @@ type Running struct {
 // store it, so it must not change.
 func Fingerprint(password string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(password))) }
 
+// The extensions of a record's file. Releases up to 0.10.0 read only the first.
+const (
+	runningExt  = ".json"
+	startingExt = ".starting"
+)
+
 // Save writes r to a file that only this user can read. Call remove before the node gives up
 // its port: a later node on the same port uses the same file.
-func (r Running) Save(m *machine.Machine) (remove func(), err error) {
+func (r Running) Save(m *machine.Machine) (remove func(), err error) { return r.save(m, runningExt) }
+
+// SaveStarting is like Save, for a node whose port is open, but which does not run yet. Only FindStarting lists it.
+func (r Running) SaveStarting(m *machine.Machine) (remove func(), err error) {
+	return r.save(m, startingExt)
+}
+
+func (r Running) save(m *machine.Machine, ext string) (remove func(), err error) {
 	dir, err := m.Folder("running")
 	if err != nil {
 		return nil, err
@@ -52,7 +65,7 @@ func (r Running) Save(m *machine.Machine) (remove func(), err error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, state.CannotWrite(dir, err)
 	}
-	path := filepath.Join(dir, u.Port()+".json")
+	path := filepath.Join(dir, u.Port()+ext)
 	if err := m.Disk(path, text); err != nil {
 		return nil, err
 	}
@@ -61,8 +74,13 @@ func (r Running) Save(m *machine.Machine) (remove func(), err error) {
 
 // FindRunning returns the nodes that run on this machine, the newest first. It deletes the stale files of nodes that no
 // longer listen, as after a crash.
-func FindRunning(m *machine.Machine) ([]Running, error) {
-	saved, err := SavedRunning(m)
+func FindRunning(m *machine.Machine) ([]Running, error) { return findListening(m, runningExt) }
+
+// FindStarting is like FindRunning, for the nodes that do not run yet. They have no names, and requests to them wait.
+func FindStarting(m *machine.Machine) ([]Running, error) { return findListening(m, startingExt) }
+
+func findListening(m *machine.Machine, ext string) ([]Running, error) {
+	saved, err := readRecords(m, ext)
 	return slices.DeleteFunc(saved, func(r Running) bool {
 		if u, err := url.Parse(r.URL); err == nil && m.Listens(u.Host, 3*time.Second) {
 			return false
@@ -73,7 +91,9 @@ func FindRunning(m *machine.Machine) ([]Running, error) {
 }
 
 // SavedRunning returns the saved nodes, newest first. Unlike FindRunning, it does not check that they still run.
-func SavedRunning(m *machine.Machine) ([]Running, error) {
+func SavedRunning(m *machine.Machine) ([]Running, error) { return readRecords(m, runningExt) }
+
+func readRecords(m *machine.Machine, ext string) ([]Running, error) {
 	dir, err := m.Folder("running")
 	if err != nil {
 		return nil, err
@@ -82,7 +102,7 @@ func SavedRunning(m *machine.Machine) ([]Running, error) {
 	var found []Running
 	for _, file := range files {
 		path := filepath.Join(dir, file.Name())
-		if filepath.Ext(path) != ".json" {
+		if filepath.Ext(path) != ext {
 			continue
 		}
 		r := Running{path: path}

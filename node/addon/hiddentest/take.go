@@ -44,7 +44,7 @@ func FetchOffer(ctx context.Context, m *machine.Machine, link identity.Link) (Of
 	}
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
-	card, err := api.NewClient(link.URL, "").On(m).Card(ctx)
+	card, err := api.NewClient(link.URL, "").On(m).CardForJoining(ctx)
 	if err != nil || !card.HasTarget() {
 		return Offer{}, err
 	}
