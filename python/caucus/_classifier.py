@@ -62,7 +62,7 @@ class Classifier(Team):
         threshold: Mapping[Any, float] | str | None = None,
     ) -> None:
         super().__init__(node, for_=for_, here=here, timeout=timeout, weights=weights, live=live, quorum=quorum)
-        self.threshold = self.threshold if threshold is None else threshold  # a subclass may have set its own
+        self._init_later("threshold", threshold)
 
     def fit(self, X, y):
         """Train nothing, and return self. It only notes how `y` encodes the classes, and predicts in that form."""
@@ -118,8 +118,8 @@ class Classifier(Team):
         float
             The accuracy, from 0 to 1.
         """
-        settings = {name: getattr(self, name) for name in SETTINGS}
-        labels = Classifier(**settings, threshold=self._threshold()).fit(X, y)._labels(X)
+        settings = {name: self._setting(name) for name in Classifier._settings}
+        labels = Classifier(**settings).fit(X, y)._labels(X)
         truth = answers_of(y)[0]
         weights = weights_of(sample_weight, len(labels), len(truth))
         return sum(weight for a, b, weight in zip(labels, truth, weights) if a == b) / sum(weights)
@@ -132,14 +132,9 @@ class Classifier(Team):
         node = self._find()
         return array(sorted(self._values(node, node.ask("/card")["classes"])))
 
-    def _threshold(self) -> Any:
-        """Return the threshold for the node. A subclass from before 0.10.0 may keep a number of its own there."""
-        is_ours = type(self) is Classifier or isinstance(self.threshold, (str, Mapping))
-        return self.threshold if is_ours else None
-
     def _options(self, card: dict[str, Any]) -> dict[str, Any]:
         options = super()._options(card)
-        if self._threshold() is not None:
+        if self._setting("threshold") is not None:
             options["threshold"] = checked_threshold(self.threshold, card, self._values(self._find(), card["classes"]))
         return options
 

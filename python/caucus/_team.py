@@ -21,6 +21,8 @@ from ._progress import Progress
 from ._secrets import redact
 
 SETTINGS = ["node", "for_", "here", "timeout", "weights", "live", "quorum"]
+# The types of the settings whose names were free until 0.9.0.
+LATER_SETTINGS: dict[str, Any] = {"quorum": numbers.Integral, "threshold": (str, Mapping)}
 OVERLAP = (
     "The members were trained on {:,} of these {:,} rows, and fit does not retrain them, so a score is optimistic. "
     "For out-of-fold scores: node.evaluate(X, y)"
@@ -37,6 +39,7 @@ class Team:
     live = False
     quorum: int | None = None
     _settings = SETTINGS
+    _passed: frozenset[str] = frozenset()  # see _setting
 
     def __init__(
         self,
@@ -52,7 +55,30 @@ class Team:
         self.node, self.for_, self.here, self.timeout = node, for_, here, timeout
         self.weights = weights
         self.live = live
-        self.quorum = quorum
+        self._init_later("quorum", quorum)
+
+    def _init_later(self, name: str, value: Any) -> None:
+        """Set one of LATER_SETTINGS. None keeps what a subclass has under that name."""
+        if value is not None:
+            setattr(self, name, value)
+            self._passed |= {name}
+        elif getattr(type(self), name) is None:
+            vars(self).setdefault(name, None)
+
+    def _setting(self, name: str) -> Any:
+        """Return a setting, or None if it is the program's own attribute, such as `threshold = 0.3`.
+
+        That is a value of another type under a name in LATER_SETTINGS, unless it was passed to Caucus.
+        """
+        value = getattr(self, name)
+        if name in LATER_SETTINGS and name not in self._passed and not isinstance(value, LATER_SETTINGS[name]):
+            return None
+        return value
+
+    def _subclass_parameters(self) -> set[str]:
+        """Return the parameters of __init__, if that is not Caucus's own."""
+        init = type(self).__init__
+        return set() if init.__module__.startswith("caucus.") else set(inspect.signature(init).parameters)
 
     def votes(self, X: Any) -> Any:
         """Return each member's prediction for each row. It needs pandas.
@@ -133,7 +159,7 @@ class Team:
             "here": bool(self.here),
             "weights": weights,
             "live": bool(self.live),
-            "quorum": _checked_quorum(self.quorum),
+            "quorum": _checked_quorum(self._setting("quorum")),
         }
         return {name: value for name, value in options.items() if value}
 
@@ -201,12 +227,15 @@ class Team:
         names = [name for name in takes if name in vars(self)]
         if any(parameter.kind == parameter.VAR_KEYWORD for parameter in takes.values()):
             names += self._settings
-        return {name: getattr(self, name) for name in names}
+        own = self._subclass_parameters()
+        return {name: getattr(self, name) if name in own else self._setting(name) for name in names}
 
     def set_params(self, **params: Any) -> Any:
         for name in params.keys() - {*self._settings, *self.get_params()}:
             raise ValueError(f"invalid parameter {name}: use {', '.join(self.get_params())}")
         vars(self).update(params)
+        if passed := (params.keys() & LATER_SETTINGS.keys()) - self._subclass_parameters():
+            self._passed |= passed
         return self
 
     def __sklearn_is_fitted__(self) -> bool:
