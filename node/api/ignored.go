@@ -12,20 +12,12 @@ import (
 // MaxIgnored limits the notes about ignored parts of one request.
 const MaxIgnored = 8
 
-// A jsonType is recognised by the first byte of a value.
-type jsonType struct{ firstBytes, name string }
-
-var jsonBool = jsonType{"tfn", "true or false"}
-
-// laterFields are fields that earlier releases ignored, so their clients may send any value for another purpose. Fields
-// that keep data from leaving are not listed: a mistake in those must fail.
-var laterFields = map[string]jsonType{
-	"weights":   {"{n", `an object with a number for each member's name, such as {"knn": 2}`},
-	"originals": {"{[n", "a row"},
-	"live":      jsonBool,
-	"patient":   jsonBool,
-	"show":      jsonBool,
-	"why":       jsonBool,
+// strictFields must have the right type. Any other field was ignored by some release, so its clients may send any value
+// there for another purpose.
+var strictFields = []string{
+	"features", "instances", "data", "csv", // the rows
+	"method", "quorum", "timeout", "wait", "members", "label", // the options of 0.1.0
+	"here", "unlisted", "no_external", // these keep data from leaving, so a mistake must fail
 }
 
 // IgnoreStray returns a note for each field of a JSON body that has no effect on a request of type T. If such a field
@@ -35,18 +27,18 @@ func IgnoreStray[T any](body []byte) (cleaned []byte, notes []string) {
 	if json.Unmarshal(body, &fields) != nil {
 		return nil, nil // parsing the request reports it
 	}
-	known := fieldNames[T]()
+	known := fieldTypes[T]()
 	names := slices.Sorted(maps.Keys(fields))
 	for _, name := range names {
 		key := strings.ToLower(name) // as in encoding/json
-		wanted, isLater := laterFields[key]
 		switch {
-		case !slices.Contains(known, key):
+		case known[key] == nil:
 			if len(notes) < MaxIgnored {
 				notes = append(notes, fmt.Sprintf("%.40q was ignored: this request has no such option. /docs lists them", name))
 			}
-		case isLater && !strings.Contains(wanted.firstBytes, string(fields[name][:1])):
-			notes = append(notes, fmt.Sprintf("%q was ignored: as an option, it must be %s", name, wanted.name))
+		case !slices.Contains(strictFields, key) && !hasType(fields[name], known[key]):
+			const text = "%q was ignored: as an option, it must be %s"
+			notes = append(notes, fmt.Sprintf(text, name, describeType(known[key])))
 			delete(fields, name)
 		}
 	}
@@ -56,20 +48,41 @@ func IgnoreStray[T any](body []byte) (cleaned []byte, notes []string) {
 	return cleaned, notes
 }
 
-// fieldNames returns the JSON names of the fields of a struct.
-func fieldNames[T any]() (names []string) {
-	for _, f := range reflect.VisibleFields(reflect.TypeFor[T]()) {
-		if name, _, _ := strings.Cut(f.Tag.Get("json"), ","); name != "" && name != "-" {
-			names = append(names, name)
-		}
+// hasType reports whether a JSON value is meant for a field of type t.
+func hasType(value json.RawMessage, t reflect.Type) bool {
+	if t == reflect.TypeFor[FixedWeights]() && value[0] == '{' { // a wrong weight in it is an error
+		return true
 	}
-	return names
+	return json.Unmarshal(value, reflect.New(t).Interface()) == nil
 }
 
-var optionNames = fieldNames[Options]()
+func describeType(t reflect.Type) string {
+	switch {
+	case t == reflect.TypeFor[FixedWeights]():
+		return `an object with a number for each member's name, such as {"knn": 2}`
+	case t.Kind() == reflect.Bool:
+		return "true or false"
+	case t.Kind() == reflect.String:
+		return "a string"
+	}
+	return "of the type that /docs shows"
+}
+
+// fieldTypes returns the types of a struct's fields, by their JSON names.
+func fieldTypes[T any]() map[string]reflect.Type {
+	types := map[string]reflect.Type{}
+	for _, f := range reflect.VisibleFields(reflect.TypeFor[T]()) {
+		if name, _, _ := strings.Cut(f.Tag.Get("json"), ","); name != "" && name != "-" {
+			types[name] = f.Type
+		}
+	}
+	return types
+}
+
+var optionTypes = fieldTypes[Options]()
 
 // IsOption reports whether name is that of a field of Options.
-func IsOption(name string) bool { return slices.Contains(optionNames, name) }
+func IsOption(name string) bool { return optionTypes[name] != nil }
 
 // IgnoredNote returns the note for a name without effect in a URL or a form, or among the values of a row.
 func IgnoredNote(name string) string {

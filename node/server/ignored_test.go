@@ -2,11 +2,15 @@ package server_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/http"
+	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
 	"caucus/node"
+	"caucus/node/api"
 	"caucus/tests/simulation"
 )
 
@@ -26,6 +30,9 @@ func testAnIgnoredOptionGetsANote(t *simulation.T) {
 		{"POST /predict", row + `, "live": 1}`, "live"},
 		{"POST /consensus/table", `{"csv": "Age,method\n29,air", "live": 1}`, "live"},
 		{"POST /consensus/table?sure=1", `{"csv": "Age,method\n29,air"}`, "sure"},
+		{"POST /consensus/table", `{"csv": "Age,method\n29,air", "preview": 10}`, "preview"},
+		{"POST /consensus/table", `{"csv": "Age,method\n29,air", "labels": [0, 1]}`, "labels"},
+		{"POST /evaluate", `{"csv": "Age,Survived\n29,no", "for": 7}`, "for"},
 		{"GET /consensus?Age=29&weights=b=0", "", "weights"},
 		{"GET /consensus?features=29,air&quorom=2", "", "quorom"},
 		{"GET /consensus?feature0=29&feature1=air&weights=b=0", "", "weights"},
@@ -37,7 +44,7 @@ func testAnIgnoredOptionGetsANote(t *simulation.T) {
 		{"POST /consensus", `{"data": [[29, "air"]]}`, ""},
 	} {
 		method, path, _ := strings.Cut(c.request, " ")
-		resp, text := ask(t, n, method, path, c.body)
+		resp, text := ask(t, n, method, path, c.body, asOwner(n))
 		var reply struct{ Notes []string }
 		if err := json.Unmarshal([]byte(text), &reply); err != nil || resp.StatusCode != http.StatusOK {
 			t.Errorf("%s %s: %s", c.request, c.body, text)
@@ -50,4 +57,33 @@ func testAnIgnoredOptionGetsANote(t *simulation.T) {
 	if resp, text := ask(t, n, "POST", "/consensus", row+`, "here": 1}`); resp.StatusCode != http.StatusBadRequest {
 		t.Errorf("a mistake in here must not let the row leave: %s", text)
 	}
+}
+
+func asOwner(n *node.Node) string {
+	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
+	return "Authorization: Bearer " + password
+}
+
+// A new option passes this test by itself, unless it must join the strict ones.
+func TestOnlyTheFirstAndThePrivacyOptionsRefuseAStrayValue(t *testing.T) {
+	strict := []string{"csv", "members", "method", "quorum", "timeout", "wait", "here", "unlisted", "no_external"}
+	simulation.Run(t, func(t *simulation.T) {
+		n := start(t, node.Config{})
+		for _, field := range reflect.VisibleFields(reflect.TypeFor[api.Table]()) {
+			name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+			if name == "" || name == "-" {
+				continue
+			}
+			want := http.StatusOK
+			if slices.Contains(strict, name) {
+				want = http.StatusBadRequest
+			}
+			for _, stray := range []string{"0.5", "[[1]]"} {
+				body := fmt.Sprintf(`{"csv": "Age\n29", %q: %s}`, name, stray)
+				if resp, text := ask(t, n, "POST", "/consensus/table", body); resp.StatusCode != want {
+					t.Errorf("%s: got %s, want status %d", body, text, want)
+				}
+			}
+		}
+	})
 }
