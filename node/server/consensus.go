@@ -39,20 +39,16 @@ func (s *Server) consensus(c *gin.Context) (any, error) {
 		s.stream(c, v, rows, o, q.Quorum)
 		return nil, nil
 	}
+	if q.Features == nil {
+		batch, err := s.askBatch(c, v, rows, o, q.Quorum)
+		if err == nil && isColumnar(c) {
+			return nil, sendColumnar(c, batch)
+		}
+		return batch, err
+	}
 	r := consensus.Ask(c.Request.Context(), v, rows, o)
 	if err := s.finishRound(c, r, q.Quorum); err != nil {
 		return nil, err
-	}
-	if q.Features == nil {
-		batch := r.Batch()
-		if s.HasPassword(c.Request) { // owner only: knowing which rows a model was trained on reveals who is in its data
-			batch.Trained = r.Trained()
-			batch.Overlap = r.Overlap(s.IsOverlap)
-		}
-		if isColumnar(c) {
-			return nil, sendColumnar(c, batch)
-		}
-		return batch, nil
 	}
 	return r.Consensus, nil
 }

@@ -12,7 +12,6 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/consensus"
 	"caucus/node/input"
 	"caucus/node/team"
 )
@@ -216,17 +215,19 @@ func (s *Server) inferConsensus(c *gin.Context, v *team.View, asked input.Rows, 
 	} else {
 		v = s.awaitStudentsEvaluation(c, v, &o)
 	}
-	r := consensus.Ask(c.Request.Context(), v, asked, o)
-	batch := r.Batch()
+	batch, err := s.askBatch(c, v, asked, o, given.Quorum)
+	if err != nil {
+		return nil, err
+	}
 	labels, probabilities, numbers := make([]string, asked.Len()), make([][]float64, asked.Len()), make([]*float64, asked.Len())
 	for i, result := range batch.Results {
 		labels[i], probabilities[i], numbers[i] = result.Label, result.Shares, result.Prediction
 	}
-	return outputsOf(numbers, labels, probabilities, len(batch.Classes)), s.finishRound(c, r, given.Quorum)
+	return outputsOf(numbers, labels, probabilities, len(batch.Classes)), nil
 }
 
 func (s *Server) inferOwnModel(c *gin.Context, v *team.View, asked input.Rows, here bool) ([]output, error) {
-	one, err := s.askOne(c, v, asked, here)
+	one, err := s.askOneInParts(c, v, asked, here)
 	if err != nil {
 		return nil, err
 	}

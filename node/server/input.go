@@ -44,6 +44,7 @@ func (s *Server) questionRows(c *gin.Context, v *team.View) (q api.Question, ask
 	asked, err = s.Rows(c, v, features)
 	if q.Features == nil {
 		asked.MarkAsList(features)
+		q.Instances = nil // rows by name take far more memory than their table
 	}
 	asked.Notes = append(asked.Notes, q.Notes...)
 	if err == nil && q.Why && !asked.AreImages() && asked.Size(0) > maxPublicWhyBytes && !s.HasPassword(c.Request) {

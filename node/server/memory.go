@@ -8,13 +8,15 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"caucus/node/input"
 	"caucus/node/team"
 )
 
 // The size of a body does not bound its memory. Two bytes of JSON make a cell, every row gets a cell for each column
 // that any row or the model has, and each member votes on it. These limits are on estimates of that memory, in bytes.
 const (
-	maxRequestBytes     = 512 << 20 // for parsing a request, and again for predicting it
+	maxRequestBytes     = 512 << 20 // for parsing a request, and again for its rows and their reply
+	maxPartBytes        = 128 << 20 // for predicting one part of those rows
 	maxPublicTableBytes = 64 << 20  // for the cells of all clients without the password
 
 	cellBytes   = 32
@@ -22,6 +24,12 @@ const (
 	resultBytes = 500 // the ensemble prediction for a row
 	voteBytes   = 250 // a member's vote on a row, without its probabilities
 	classBytes  = 16  // one of those, as predicted and in the team's order
+
+	// A reply is in memory as values, and up to three times as JSON while that is encoded.
+	replyRowBytes   = 400
+	replyClassBytes = 48
+	replyLabelBytes = 16 // a member's vote in classification
+	replyValueBytes = 80 // and in regression
 
 	clientBatchRows = 1000 // what Caucus's own clients send, whatever the size of the team
 )
@@ -77,12 +85,33 @@ func (s *Server) admitTable(c *gin.Context, v *team.View, rows int, names iter.S
 		return s.reserveTable(c, int64(rows*width))
 	}
 	cells := cellBytes * max(len(seen), len(v.Self.Columns), 1)
-	votes := resultBytes + len(v.Voters)*(voteBytes+classBytes*len(v.Labels))
-	limit := maxRequestBytes / (3*cells + votes) // as sent, in the model's order, and encoded for similarity
+	limit := maxRequestBytes / (cells + replyBytes(v))
 	limit = max(limit, min(clientBatchRows, maxRequestBytes/cells))
 	if rows > limit {
 		return problem(http.StatusRequestEntityTooLarge,
 			fmt.Sprintf("%d rows need too much memory: send at most %d per request", rows, limit))
 	}
 	return nil
+}
+
+// replyBytes estimates the memory of the reply for one row.
+func replyBytes(v *team.View) int {
+	if len(v.Labels) == 0 {
+		return replyRowBytes + replyValueBytes*len(v.Voters)
+	}
+	return replyRowBytes + replyClassBytes*len(v.Labels) + replyLabelBytes*len(v.Voters)
+}
+
+// splitRows cuts a request's rows into the fewest equal parts that can each be predicted within maxPartBytes.
+func splitRows(v *team.View, rows input.Rows) []input.Rows {
+	const minRows = 4 // so no part is a single row, which other rules apply to
+	cells := cellBytes * max(len(rows.List), len(v.Self.Columns))
+	votes := resultBytes + len(v.Voters)*(voteBytes+classBytes*len(v.Labels))
+	size := max(minRows, maxPartBytes/(2*cells+votes)) // in the model's order, and encoded for similarity
+	parts := make([]input.Rows, max(1, (rows.Len()+size-1)/size))
+	for i := range parts {
+		parts[i] = rows
+		parts[i].Values = rows.Values[i*rows.Len()/len(parts) : (i+1)*rows.Len()/len(parts)]
+	}
+	return parts
 }

@@ -25,7 +25,7 @@ func testOwnersMemory(t *simulation.T) {
 	const json = "application/json"
 	for _, c := range []struct{ rule, path, contentType, body, want string }{
 		{"rows count before they are decoded", "/consensus", columnar.ContentType, ages(1<<20 + 1), "at most 1048576"},
-		{"votes count", "/consensus", columnar.ContentType, ages(600_000), "too much memory"},
+		{"the reply counts", "/consensus", columnar.ContentType, ages(1 << 20), "too much memory"},
 		{"the first line counts", "/consensus", columnar.ContentType, objects, "MB of memory"},
 		{"JSON counts before it is parsed", "/consensus", json, objects, "MB of memory"},
 		{"also on other routes", "/v2/models/ana/infer", json, objects, "MB of memory"},

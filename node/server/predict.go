@@ -21,12 +21,12 @@ func (s *Server) predict(c *gin.Context) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	if q.Features == nil {
+		return s.predictBatch(c, v, rows, q.Here)
+	}
 	one, err := s.askOne(c, v, rows, q.Here)
 	if err != nil {
 		return nil, err
-	}
-	if q.Features == nil {
-		return one.Predictions(), nil
 	}
 	return one.Prediction(), nil
 }
