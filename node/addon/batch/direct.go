@@ -22,6 +22,7 @@ func (f File) PredictWith(ctx context.Context, card ml.Card, predict func(api.Ta
 	f.Layout.Streamed = true
 	j := &job{File: f, input: in, format: f.chooseFormat(), card: api.Card{Card: card}}
 	j.summary = summary{File: &j.File, reasons: map[string]string{}, silent: map[string]int{}}
+	j.summary.number = card.Number != nil
 	if err := j.openInput(ctx); err != nil {
 		return fmt.Errorf("%s: %w", j.Data, err)
 	}
