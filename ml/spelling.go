@@ -7,6 +7,8 @@ import (
 	"strings"
 	"unicode"
 
+	"golang.org/x/text/unicode/norm"
+
 	"caucus/ml/table"
 )
 
@@ -18,7 +20,7 @@ func ColumnKey(name string) string {
 			return unicode.ToLower(r)
 		}
 		return -1
-	}, name)
+	}, norm.NFC.String(name))
 	if isFlower(key) {
 		return strings.TrimSuffix(key, "cm")
 	}

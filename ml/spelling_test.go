@@ -8,6 +8,14 @@ import (
 	"caucus/ml/dataset"
 )
 
+// Release 0.10.0 has stored the decomposed names of Parquet files in models and settings.
+func TestFindNameIgnoresHowAnAccentIsEncoded(t *testing.T) {
+	const composed, decomposed = "gr\u00f6ße", "gro\u0308ße"
+	if ml.FindName([]string{decomposed}, composed) != 0 || ml.FindName([]string{composed}, decomposed) != 0 {
+		t.Error("the two spellings do not match")
+	}
+}
+
 func TestMatchLabel(t *testing.T) {
 	for _, test := range []struct {
 		labels, label string

@@ -111,6 +111,9 @@ func (j *job) parquetColumns() (all []parquetfile.OutputColumn, converted []cell
 			name = j.header[i]
 		}
 		if j.in.IsParquet() && source != rowNumber && source < inputs {
+			if j.sample == nil {
+				name = "" // keep the file's spelling, which may have decomposed accents
+			}
 			all = append(all, parquetfile.OutputColumn{Name: name, Copy: source})
 			continue
 		}
