@@ -11,6 +11,7 @@ import (
 	_ "time/tzdata"
 
 	"github.com/parquet-go/parquet-go"
+	"github.com/parquet-go/parquet-go/compress"
 
 	"caucus/ml/tablefile"
 )
@@ -95,6 +96,47 @@ func TestColumnsOfParquet(t *testing.T) {
 	}
 }
 
+func TestNamesOfParquetHaveComposedAccents(t *testing.T) {
+	var b bytes.Buffer
+	w := parquet.NewWriter(&b, parquet.NewSchema("", parquet.Group{"gro\u0308ße": parquet.Int(64)}))
+	if _, err := w.WriteRows([]parquet.Row{{parquet.Int64Value(1).Level(0, 0, 0)}}); err != nil || w.Close() != nil {
+		t.Fatal(err)
+	}
+	if got := asCSV(t, b.String()); got != "gr\u00f6ße\n1\n[]" {
+		t.Errorf("got %+q", got)
+	}
+}
+
+// javaCodec compresses no bytes to no bytes, as Java's writer does.
+type javaCodec struct{ compress.Codec }
+
+func (c javaCodec) Encode(dst, src []byte) ([]byte, error) {
+	if len(src) == 0 {
+		return dst[:0], nil
+	}
+	return c.Codec.Encode(dst, src)
+}
+
+func TestACompressedPageMayHaveNoBytes(t *testing.T) {
+	type row struct {
+		A int
+		B *float64
+	}
+	codecs := []compress.Codec{&parquet.Snappy, &parquet.Gzip, &parquet.Brotli, &parquet.Zstd, &parquet.Lz4Raw}
+	for _, codec := range codecs {
+		t.Run(codec.String(), func(t *testing.T) {
+			var b bytes.Buffer
+			err := parquet.Write(&b, []row{{A: 1}}, parquet.DataPageVersion(2), parquet.Compression(javaCodec{codec}))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := asCSV(t, b.String()); got != "A,B\n1,\n[]" {
+				t.Error(got)
+			}
+		})
+	}
+}
+
 // withRange returns a file of two rows, with a RangeIndex as pandas describes it.
 func withRange(t *testing.T, name string, start, stop, step int) string {
 	const metadata = `{"index_columns": [{"kind": "range", "name": %s, "start": %d, "stop": %d, "step": %d}]}`
@@ -155,6 +197,8 @@ func TestAFolderOfParts(t *testing.T) {
 		{map[string]string{"part.0.parquet": one, "part.1.parquet": two[:30]}, "part.1.parquet: this Parquet file is damaged"},
 		{map[string]string{"0.parquet": withRange(t, `"id"`, 1, 3, 1), "1.parquet": withRange(t, `"id"`, 8, 10, 1)}, "id,A,B\n1,1,2\n2,3,4\n8,1,2\n9,3,4\n"},
 		{map[string]string{"part.0.parquet": one, "_delta_log": ""}, "this is a Delta table"},
+		{map[string]string{"part.0.parquet": one, ".hoodie": ""}, "this is a Hudi table"},
+		{map[string]string{"part.0.parquet": one, ".hoodie_partition_metadata": ""}, "this is a Hudi table"},
 		{map[string]string{"train-0.parquet": one, "test-0.parquet": two}, ""},
 		{map[string]string{"labels.parquet": one, "cat.jpg": ""}, ""},
 	} {

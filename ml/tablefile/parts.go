@@ -94,10 +94,22 @@ func isFolder(file *os.File) bool {
 	return err == nil && info.IsDir()
 }
 
+// isHudi reports whether a folder is a Hudi table, or one of its partitions.
+func isHudi(folder string) bool {
+	entries, _ := os.ReadDir(folder) // listParts reports the error
+	return slices.ContainsFunc(entries, func(e os.DirEntry) bool {
+		return e.Name() == ".hoodie" || strings.HasPrefix(e.Name(), ".hoodie_partition_metadata")
+	})
+}
+
 func (t *Reader) openParts(folder *os.File) error {
 	if _, err := os.Stat(filepath.Join(folder.Name(), "_delta_log")); err == nil {
 		return errors.New("this is a Delta table, whose files also contain deleted rows. " +
 			"Save it as one file in Python: DeltaTable(FOLDER).to_pandas().to_parquet(FILE)")
+	}
+	if isHudi(folder.Name()) {
+		return errors.New("this is a Hudi table, whose files also contain old versions of its rows. " +
+			`Save it as plain Parquet in Spark: spark.read.format("hudi").load(FOLDER).write.parquet(COPY)`)
 	}
 	names, err := t.layout.listParts(folder.Name(), "")
 	if names == nil {

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/parquet-go/parquet-go"
+	"github.com/parquet-go/parquet-go/compress"
 )
 
 // A parquetPart is one file of a Parquet table.
@@ -45,8 +46,23 @@ func (p *parquetPart) ReadAt(b []byte, offset int64) (n int, err error) {
 // open reads the part's metadata.
 func (p *parquetPart) open() (f *parquet.File, err error) {
 	defer recoverDamaged(&err)
-	f, err = parquet.OpenFile(p, p.info.Size(), parquet.SkipPageIndex(true), parquet.SkipBloomFilters(true))
+	f, err = parquet.OpenFile(p, p.info.Size(), parquet.SkipPageIndex(true), parquet.SkipBloomFilters(true), codecs)
 	return f, damaged(err)
+}
+
+// codecs replaces those codecs of the library that fail on no bytes.
+var codecs = parquet.FileCompressionCodecs(
+	lenientCodec{&parquet.Snappy}, lenientCodec{&parquet.Gzip}, lenientCodec{&parquet.Brotli},
+)
+
+// A lenientCodec decodes no bytes to no bytes. Java's writer stores a version 2 page of nulls that way.
+type lenientCodec struct{ compress.Codec }
+
+func (c lenientCodec) Decode(dst, src []byte) ([]byte, error) {
+	if len(src) == 0 {
+		return dst[:0], nil
+	}
+	return c.Codec.Decode(dst, src)
 }
 
 // named adds the part's name to an error.
