@@ -3,8 +3,8 @@ package parquetfile
 import (
 	"bytes"
 	"encoding/base64"
-	"encoding/binary"
-	"slices"
+	"iter"
+	"math"
 	"time"
 
 	flatbuffers "github.com/google/flatbuffers/go"
@@ -20,14 +20,19 @@ const (
 	messageVersion, messageKind, messageHeader                    = 0, 1, 2
 	schemaFields, schemaMetadata                                  = 1, 2
 	fieldName, fieldNullable, fieldKind, fieldType, fieldChildren = 0, 1, 2, 3, 5
-	fieldDictionary                                               = 4
+	fieldDictionary, fieldMetadata                                = 4, 6
+	dictionaryID, dictionaryIndex, dictionaryOrdered              = 0, 1, 2
+	fixedListSize                                                 = 0
 	timeUnit, timestampZone                                       = 0, 1
 	intWidth, intSigned, floatPrecision                           = 0, 1, 0
 	pairKey, pairValue                                            = 0, 1
 )
 
 // The values of fieldKind.
-const arrowInt, arrowFloat, arrowText, arrowBool, arrowTimestamp, arrowDuration = 2, 3, 5, 6, 10, 18
+const (
+	arrowInt, arrowFloat, arrowText, arrowBool               = 2, 3, 5, 6
+	arrowTime, arrowTimestamp, arrowFixedList, arrowDuration = 9, 10, 16, 18
+)
 
 type (
 	flatOffset = flatbuffers.UOffsetT
@@ -51,117 +56,130 @@ func (t *flatTable) text(slot int) string {
 	return t.String(t.Pos + t.offset(slot))
 }
 
-// arrowFields returns a file's Arrow schema and its fields by name, or nil. It panics if the schema is damaged.
-func arrowFields(f *parquet.File) (buffer []byte, fields map[string]*flatTable) {
+// tables returns the vector of tables in a slot.
+func (t *flatTable) tables(slot int) iter.Seq[*flatTable] {
+	return func(yield func(*flatTable) bool) {
+		list := t.offset(slot)
+		for i := 0; list != 0 && i < t.VectorLen(list); i++ {
+			if !yield(t.follow(t.Vector(list) + 4*flatOffset(i))) {
+				return
+			}
+		}
+	}
+}
+
+// An arrowField is what Arrow's schema says about a column, or about a child of a nested one.
+type arrowField struct {
+	table    *flatTable // nil if the file has no such schema
+	children []arrowField
+
+	unit      time.Duration // of a duration, a timestamp or a time of day
+	duration  time.Duration // the unit, if its numbers are durations
+	zone      string        // of a timestamp
+	listSize  int32         // of a fixed-size list
+	extension [2]string     // the name and the parameters of an extension type, such as pandas' periods
+
+	maxCategories int64 // how many its indices can address; 0 unless it is categorical
+	isOrdered     bool
+}
+
+// arrowFields returns a file's Arrow fields by name, or nil. It panics if the schema is damaged.
+func arrowFields(f *parquet.File) map[string]arrowField {
 	text, _ := f.Lookup(arrowKey)
-	buffer, _ = base64.StdEncoding.DecodeString(text)
+	buffer, _ := base64.StdEncoding.DecodeString(text)
 	if !bytes.HasPrefix(buffer, []byte(arrowMarker)) {
-		return nil, nil
+		return nil
 	}
 	root := flatTable{flatbuffers.Table{Bytes: buffer}}
-	schema := root.follow(8).child(messageHeader)
-	list := schema.offset(schemaFields)
-	fields = map[string]*flatTable{}
-	for i := range flatOffset(schema.VectorLen(list)) {
-		field := schema.follow(schema.Vector(list) + 4*i)
-		fields[field.text(fieldName)] = field
+	fields := map[string]arrowField{}
+	budget := 200_000 // offsets can form a cycle
+	for t := range root.follow(8).child(messageHeader).tables(schemaFields) {
+		fields[t.text(fieldName)] = readField(t, &budget)
 	}
-	return buffer, fields
+	return fields
 }
 
-// An arrowType is what Parquet's own schema does not say about a column.
-type arrowType struct {
-	duration      time.Duration  // the unit, if its numbers are durations
-	zone          *time.Location // the time zone of its timestamps, or nil
-	isCategorical bool
-}
+var arrowUnits = []time.Duration{time.Second, time.Millisecond, time.Microsecond, time.Nanosecond}
 
-// arrowTypes returns the types of durations, timestamps and categories, by column name.
-func arrowTypes(f *parquet.File) map[string]arrowType {
-	const millisecond = 1
-	units := []time.Duration{time.Second, time.Millisecond, time.Microsecond, time.Nanosecond}
-	types := map[string]arrowType{}
-	_, fields := arrowFields(f)
-	for name, field := range fields {
-		switch field.GetByteSlot(vtableOffset(fieldKind), 0) {
-		case arrowDuration:
-			types[name] = arrowType{duration: units[field.child(fieldType).GetInt16Slot(vtableOffset(timeUnit), millisecond)]}
-		case arrowTimestamp:
-			types[name] = arrowType{zone: timeZone(field.child(fieldType).text(timestampZone))}
-		default:
-			types[name] = arrowType{isCategorical: field.offset(fieldDictionary) != 0}
+// readField reads a field and its children, and subtracts their number from budget.
+func readField(t *flatTable, budget *int) arrowField {
+	const second, millisecond = 0, 1
+	if *budget--; *budget < 0 {
+		panic("its Arrow schema has too many fields")
+	}
+	f := arrowField{table: t}
+	for child := range t.tables(fieldChildren) {
+		f.children = append(f.children, readField(child, budget))
+	}
+	switch t.GetByteSlot(vtableOffset(fieldKind), 0) {
+	case arrowDuration:
+		f.unit = arrowUnits[t.child(fieldType).GetInt16Slot(vtableOffset(timeUnit), millisecond)]
+		f.duration = f.unit
+	case arrowTime:
+		f.unit = arrowUnits[t.child(fieldType).GetInt16Slot(vtableOffset(timeUnit), millisecond)]
+	case arrowTimestamp:
+		f.unit = arrowUnits[t.child(fieldType).GetInt16Slot(vtableOffset(timeUnit), second)]
+		f.zone = t.child(fieldType).text(timestampZone)
+	case arrowFixedList:
+		f.listSize = t.child(fieldType).GetInt32Slot(vtableOffset(fixedListSize), 0)
+	}
+	for pair := range t.tables(fieldMetadata) {
+		switch pair.text(pairKey) {
+		case "ARROW:extension:name":
+			f.extension[0] = pair.text(pairValue)
+		case "ARROW:extension:metadata":
+			f.extension[1] = pair.text(pairValue)
 		}
 	}
-	return types
+	if t.offset(fieldDictionary) != 0 {
+		f.maxCategories = maxCategories(t.child(fieldDictionary))
+		f.isOrdered = t.child(fieldDictionary).GetBoolSlot(vtableOffset(dictionaryOrdered), false)
+	}
+	return f
 }
 
-// arrowSchema returns the Arrow schema for an output that copies columns of f, or "" if f has none for them. It embeds
-// the schema of f and points into it, so that it need not know their types. pandas is metadata to include, or "".
-func arrowSchema(f *parquet.File, columns []outputField, pandas string) string {
-	const version5, schemaMessage, alignment = 4, 1, 8
-	old, oldFields := arrowFields(f)
-	b := flatbuffers.NewBuilder(0)
-	b.Prep(alignment, len(old))
-	oldStart := b.CreateByteVector(old) - flatbuffers.SizeUOffsetT // a builder's offsets count from the end
-	var fields, pairs []flatOffset
-	for _, c := range columns {
-		if c.leaves == nil {
-			fields = append(fields, buildField(b, c.name, c.cellType))
-			continue
+func maxCategories(dictionary *flatTable) int64 {
+	if dictionary.offset(dictionaryIndex) == 0 {
+		return math.MaxInt32
+	}
+	index := dictionary.child(dictionaryIndex)
+	bits := index.GetInt32Slot(vtableOffset(intWidth), 0)
+	if index.GetBoolSlot(vtableOffset(intSigned), false) {
+		bits--
+	}
+	return 1<<min(bits, 31) - 1
+}
+
+// leaves returns the fields without children, in the order of the Parquet columns that store them.
+func (f arrowField) leaves() (leaves []arrowField) {
+	if f.children == nil {
+		return []arrowField{f}
+	}
+	for _, child := range f.children {
+		leaves = append(leaves, child.leaves()...)
+	}
+	return leaves
+}
+
+// canDescribe reports whether the values of other keep their meaning if they are stored under f. It ignores the unit
+// of the fields themselves, which convertedValues adapts, but not those of their children.
+func (f arrowField) canDescribe(other arrowField) bool {
+	if f.extension != other.extension || f.listSize != other.listSize {
+		return false
+	}
+	for i := range max(len(f.children), len(other.children)) {
+		a := f.childAt(i)
+		b := other.childAt(i)
+		if a.duration != b.duration || !a.canDescribe(b) {
+			return false
 		}
-		field := oldFields[c.source.name]
-		if field == nil || c.name != c.source.name {
-			return ""
-		}
-		fields = append(fields, oldStart-field.Pos)
 	}
-	if pandas != "" {
-		pairs = append(pairs, buildPair(b, "pandas", pandas))
-	}
-	fieldList := b.CreateVectorOfTables(fields)
-	pairList := b.CreateVectorOfTables(pairs)
-	b.StartObject(schemaMetadata + 1)
-	b.PrependUOffsetTSlot(schemaFields, fieldList, 0)
-	b.PrependUOffsetTSlot(schemaMetadata, pairList, 0)
-	schema := b.EndObject()
-
-	b.StartObject(messageHeader + 1)
-	b.PrependInt16Slot(messageVersion, version5, 0)
-	b.PrependByteSlot(messageKind, schemaMessage, 0)
-	b.PrependUOffsetTSlot(messageHeader, schema, 0)
-	b.Finish(b.EndObject())
-	prefix := binary.LittleEndian.AppendUint32([]byte(arrowMarker), uint32(b.Offset()))
-	return base64.StdEncoding.EncodeToString(slices.Concat(prefix, b.FinishedBytes()))
+	return true
 }
 
-func buildPair(b *flatbuffers.Builder, key, value string) flatOffset {
-	k := b.CreateString(key)
-	v := b.CreateString(value)
-	b.StartObject(pairValue + 1)
-	b.PrependUOffsetTSlot(pairKey, k, 0)
-	b.PrependUOffsetTSlot(pairValue, v, 0)
-	return b.EndObject()
-}
-
-func buildField(b *flatbuffers.Builder, name string, t CellType) flatOffset {
-	const double = 2
-	text := b.CreateString(name)
-	children := b.CreateVectorOfTables(nil)
-	b.StartObject(intSigned + 1)
-	switch t {
-	case Integer:
-		b.PrependInt32Slot(intWidth, 64, 0)
-		b.PrependBoolSlot(intSigned, true, false)
-	case Float:
-		b.PrependInt16Slot(floatPrecision, double, 0)
+func (f arrowField) childAt(i int) arrowField {
+	if i >= len(f.children) {
+		return arrowField{}
 	}
-	details := b.EndObject()
-
-	b.StartObject(fieldChildren + 1)
-	b.PrependUOffsetTSlot(fieldName, text, 0)
-	b.PrependBoolSlot(fieldNullable, true, false)
-	b.PrependByteSlot(fieldKind, cellTypes[t].arrow, 0)
-	b.PrependUOffsetTSlot(fieldType, details, 0)
-	b.PrependUOffsetTSlot(fieldChildren, children, 0)
-	return b.EndObject()
+	return f.children[i]
 }

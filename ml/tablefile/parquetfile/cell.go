@@ -1,7 +1,6 @@
 package parquetfile
 
 import (
-	"cmp"
 	"encoding/binary"
 	"fmt"
 	"math"
@@ -23,15 +22,16 @@ import (
 
 // A parquetType says how to read the values of a flat column.
 type parquetType struct {
-	arrowType
 	kind        parquet.Type
+	duration    time.Duration  // the unit, if its numbers are durations
+	zone        *time.Location // of its timestamps
 	isFloat     bool
 	isInteger   bool // signed, and neither a time nor a decimal
 	isTimestamp bool
 }
 
-func newParquetType(kind parquet.Type, arrow arrowType) parquetType {
-	c := parquetType{arrowType: arrow, kind: kind}
+func newParquetType(kind parquet.Type, arrow arrowField) parquetType {
+	c := parquetType{kind: kind, duration: arrow.duration, zone: timeZone(arrow.zone)}
 	c.isFloat = kind.Kind() == parquet.Float || kind.Kind() == parquet.Double
 	c.isInteger = arrow.duration == 0 && (kind.Kind() == parquet.Int32 || kind.Kind() == parquet.Int64)
 	if logical := kind.LogicalType(); logical != nil {
@@ -88,7 +88,7 @@ func (c *parquetType) cell(v parquet.Value) string {
 		if !kind.IsAdjustedToUTC {
 			return table.Timestamp(v.Int64(), kind.Unit.Value.Duration(), nil)
 		}
-		return table.Timestamp(v.Int64(), kind.Unit.Value.Duration(), cmp.Or(c.zone, time.UTC))
+		return table.Timestamp(v.Int64(), kind.Unit.Value.Duration(), c.zone)
 	case *format.TimeType:
 		return table.ISODate(time.Unix(v.Int64()/int64(time.Second/kind.Unit.Value.Duration()), 0).UTC(), true)
 	case *format.DecimalType:

@@ -19,7 +19,7 @@ type parquetWriter struct {
 	*parquet.Writer
 	fields  []outputField
 	next    func() ([]string, error)
-	values  [][]parquet.Value // for each field without leaves, those of the next rows
+	values  [][]parquet.Value // for each field that is not stored, those of the next rows
 	flushed int64             // size of the file before the current row group
 }
 
@@ -36,17 +36,25 @@ func (w *parquetWriter) writeCells() error {
 	}
 }
 
-func (w *parquetWriter) copyTable(input *parquetTable) error {
-	for _, part := range input.parts {
+// eachGroup calls do for each row group that has rows.
+func (p *parquetTable) eachGroup(do func(*rowGroup) error) error {
+	for _, part := range p.parts {
 		groups, err := part.groups()
 		if err != nil {
 			return err
 		}
 		for _, group := range groups {
-			if err := w.copyGroup(&group); err != nil {
+			if err := do(&group); err != nil {
 				return part.named(err)
 			}
 		}
+	}
+	return nil
+}
+
+func (w *parquetWriter) copyTable(input *parquetTable) error {
+	if err := input.eachGroup(w.copyGroup); err != nil {
+		return err
 	}
 	if _, err := w.next(); err != io.EOF {
 		return cmp.Or(err, errRowCount)
@@ -57,8 +65,10 @@ func (w *parquetWriter) copyTable(input *parquetTable) error {
 func (w *parquetWriter) copyGroup(g *rowGroup) error {
 	var leaves []leafReader
 	for _, f := range w.fields {
-		for _, leaf := range f.leaves {
-			values := parquet.NewColumnChunkValueReader(g.ColumnChunks()[leaf])
+		if !f.isStored() {
+			continue
+		}
+		for _, values := range g.values(f.source) {
 			defer values.Close()
 			leaves = append(leaves, leafReader{values: values, isFlat: f.source.isFlat()})
 		}
@@ -88,7 +98,7 @@ func (w *parquetWriter) readCells(limit int, g *rowGroup, first int64) (rows int
 		for i := range w.fields {
 			var v parquet.Value
 			switch f := &w.fields[i]; {
-			case f.leaves != nil:
+			case f.isStored():
 				continue
 			case f.source != nil:
 				v = f.cellType.value(g.implied(f.source, first+int64(rows)))
@@ -109,13 +119,14 @@ func (w *parquetWriter) readCells(limit int, g *rowGroup, first int64) (rows int
 func (w *parquetWriter) write(rows int, leaves []leafReader) error {
 	columns := w.ColumnWriters()
 	for i, f := range w.fields {
-		if f.leaves == nil {
+		if !f.isStored() {
 			if _, err := columns[0].WriteRowValues(w.values[i]); err != nil {
 				return err
 			}
 			columns = columns[1:]
+			continue
 		}
-		for range f.leaves {
+		for range leavesOf(f.source.stored.Column) {
 			if err := leaves[0].copyTo(columns[0], rows); err != nil {
 				return err
 			}

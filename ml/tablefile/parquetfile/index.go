@@ -25,15 +25,16 @@ func pandasIndex[T string | rangeIndex](f *parquet.File) (levels []T) {
 	return levels
 }
 
-// indexFirst moves pandas' index columns to the front, like to_csv. Left at the end, they would be taken for the target.
-func indexFirst(f *parquet.File) []*parquet.Column {
+// indexFirst returns the positions of the columns with pandas' index at the front, like to_csv. Left at the end, it
+// would be taken for the target.
+func indexFirst(f *parquet.File) []int {
 	names := pandasIndex[string](f)
-	var index, others []*parquet.Column
-	for _, c := range f.Root().Columns() {
+	var index, others []int
+	for i, c := range f.Root().Columns() {
 		if slices.Contains(names, c.Name()) {
-			index = append(index, c)
+			index = append(index, i)
 		} else {
-			others = append(others, c)
+			others = append(others, i)
 		}
 	}
 	return append(index, others...)
@@ -49,12 +50,14 @@ type rangeIndex struct {
 // of the wrong length, which remains in the metadata when another program filters the rows.
 func namedRange(f *parquet.File) *rangeIndex {
 	for _, r := range pandasIndex[rangeIndex](f) {
-		if r.Name != nil && r.Name != "" && f.Root().Column(fmt.Sprint(r.Name)) == nil && r.len() == f.NumRows() {
+		if r.Name != nil && r.Name != "" && f.Root().Column(r.name()) == nil && r.len() == f.NumRows() {
 			return &r
 		}
 	}
 	return nil
 }
+
+func (r rangeIndex) name() string { return fmt.Sprint(r.Name) }
 
 func (r rangeIndex) len() int64 {
 	switch {
@@ -64,25 +67,4 @@ func (r rangeIndex) len() int64 {
 		return max(0, (r.Stop-r.Start+r.Step+1)/r.Step)
 	}
 	return 0
-}
-
-// pandasMetadata adapts the pandas metadata of f, which has the index and the dtypes, to a copy with more columns. In
-// the copy, a named RangeIndex is a column. It returns "" if f has no such metadata.
-func pandasMetadata(f *parquet.File) string {
-	var pandas map[string]any
-	text, _ := f.Lookup("pandas")
-	if json.Unmarshal([]byte(text), &pandas) != nil || pandas == nil {
-		return ""
-	}
-	pandas["column_indexes"] = []any{} // may say that all column names are integers
-	if index := namedRange(f); index != nil {
-		name := fmt.Sprint(index.Name)
-		columns, _ := pandas["columns"].([]any)
-		pandas["index_columns"] = []string{name}
-		pandas["columns"] = append(columns, map[string]any{
-			"name": name, "field_name": name, "pandas_type": "int64", "numpy_type": "int64", "metadata": nil,
-		})
-	}
-	adapted, _ := json.Marshal(pandas) // cannot fail: the values were decoded from JSON
-	return string(adapted)
 }

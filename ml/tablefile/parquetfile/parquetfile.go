@@ -24,14 +24,19 @@ type parquetTable struct {
 	columns []parquetColumn
 	rows    int64
 
+	stored    []*storedColumn // in the order of the files, each from the part whose type the table takes
+	conflicts map[int]error   // by index in stored: why a column cannot be copied
+	index     *rangeIndex     // nil if no part has a named one
+
 	packed, unpacked int64 // size of the files, and the uncompressed size that they declare
 }
 
 // A parquetColumn is stored in the files, is a rangeIndex, or is a key of the partitions.
 type parquetColumn struct {
 	name        string
-	stored      *parquet.Column
-	parquetType // of a flat stored column
+	stored      *storedColumn
+	position    int // index in parquetTable.stored
+	parquetType     // of a flat stored column
 	isRange     bool
 	key         int // index in parquetPart.keys
 }
@@ -46,6 +51,7 @@ func open(file *os.File, names []string, layout tablefile.Layout) (_ tablefile.P
 	}
 	defer recoverDamaged(&err)
 	rows := &parquetRows{layout: layout}
+	rows.conflicts = map[int]error{}
 	for _, part := range parts {
 		if err := rows.add(part); err != nil {
 			return nil, part.named(err)
@@ -80,6 +86,8 @@ func (p *parquetTable) add(part *parquetPart) error {
 	}
 	if p.parts == nil {
 		p.first = f
+		p.stored = storedColumns(part, f)
+		p.index = namedRange(f)
 	}
 	p.packed += part.info.Size()
 	var rows int64
@@ -95,11 +103,10 @@ func (p *parquetTable) add(part *parquetPart) error {
 	}
 	p.rows += rows
 	p.parts = append(p.parts, part)
-	if difference := firstDifference(describeColumns(part, f), describeColumns(p.parts[0], p.first)); difference != "" {
-		const text = "its columns differ from those of %s: %s. Name one file, or save all with one schema"
-		return fmt.Errorf(text, p.parts[0].name, difference)
+	if err := p.merge(part, storedColumns(part, f)); err != nil {
+		return err
 	}
-	return nil
+	return p.mergeRange(namedRange(f))
 }
 
 func groupTooLarge(bytes int64) error {
@@ -107,44 +114,19 @@ func groupTooLarge(bytes int64) error {
 		"save it with a smaller row_group_size, or as CSV", bytes>>20)
 }
 
-// describeColumns returns the names and types of a part's columns, such as "optional double age".
-func describeColumns(part *parquetPart, f *parquet.File) (columns []string) {
-	for _, c := range f.Root().Columns() {
-		words := strings.Fields(parquet.NewSchema("m", parquet.Group{c.Name(): c}).String()) // message m { ... }
-		columns = append(columns, strings.TrimSuffix(strings.Join(words[3:len(words)-1], " "), ";"))
-	}
-	for _, key := range part.keys {
-		columns = append(columns, "partition "+key)
-	}
-	return columns
-}
-
-func firstDifference(got, want []string) string {
-	for i := range max(len(got), len(want)) {
-		switch {
-		case i == len(got):
-			return fmt.Sprintf("it lacks %.100q", want[i])
-		case i == len(want):
-			return fmt.Sprintf("it also has %.100q", got[i])
-		case got[i] != want[i]:
-			return fmt.Sprintf("it has %.100q instead of %.100q", got[i], want[i])
-		}
-	}
-	return ""
-}
-
 func (p *parquetTable) findColumns(o tablefile.Layout) {
-	if index := namedRange(p.first); index != nil && !o.SkipRangeIndex {
-		p.columns = append(p.columns, parquetColumn{name: fmt.Sprint(index.Name), isRange: true})
+	if p.index != nil && !o.SkipRangeIndex {
+		p.columns = append(p.columns, parquetColumn{name: p.index.name(), isRange: true})
 	}
-	types := arrowTypes(p.first)
-	for _, stored := range indexFirst(p.first) {
-		c := parquetColumn{name: stored.Name(), stored: stored}
+	for _, position := range indexFirst(p.first) {
+		stored := p.stored[position]
+		c := parquetColumn{name: stored.Name(), stored: stored, position: position}
+		arrow := stored.arrow
 		if strings.HasPrefix(c.name, "__index_level_") { // row hashes depend on reading it by its Parquet type alone
-			delete(types, c.name)
+			arrow = arrowField{}
 		}
 		if stored.Leaf() && !stored.Repeated() {
-			c.parquetType = newParquetType(stored.Type(), types[c.name])
+			c.parquetType = newParquetType(stored.Type(), arrow)
 		}
 		p.columns = append(p.columns, c)
 	}
@@ -152,7 +134,8 @@ func (p *parquetTable) findColumns(o tablefile.Layout) {
 		return
 	}
 	for i, key := range p.parts[0].keys {
-		if !slices.ContainsFunc(p.columns, func(c parquetColumn) bool { return c.name == key }) { // Polars stores it, too
+		isKey := func(c parquetColumn) bool { return textOrHex(c.name) == key }
+		if !slices.ContainsFunc(p.columns, isKey) { // Polars stores it, too
 			p.columns = append(p.columns, parquetColumn{name: key, key: i})
 		}
 	}
@@ -161,9 +144,10 @@ func (p *parquetTable) findColumns(o tablefile.Layout) {
 // A rowGroup is a row group with its place in the table.
 type rowGroup struct {
 	parquet.RowGroup
-	part  *parquetPart
-	index *rangeIndex // nil if the part has none
-	first int64       // number of rows of the part before this group
+	part   *parquetPart
+	stored []*storedColumn // the columns of the part
+	index  *rangeIndex     // nil if the part has none
+	first  int64           // number of rows of the part before this group
 }
 
 // groups returns the row groups that have rows.
@@ -172,7 +156,7 @@ func (p *parquetPart) groups() (groups []rowGroup, err error) {
 	if err != nil {
 		return nil, p.named(err)
 	}
-	next := rowGroup{part: p, index: namedRange(f)}
+	next := rowGroup{part: p, stored: storedColumns(p, f), index: namedRange(f)}
 	for _, group := range f.RowGroups() {
 		if group.NumRows() > 0 {
 			next.RowGroup = group
@@ -204,6 +188,8 @@ func damaged(err error) error {
 		return nil
 	case errors.Is(err, errChanged):
 		return errChanged
+	case errors.Is(err, errOverflow):
+		return err
 	}
 	return fmt.Errorf("this Parquet file is damaged (%v): download it again, or save it as CSV", err)
 }

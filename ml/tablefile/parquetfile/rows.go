@@ -94,7 +94,7 @@ func (p *parquetRows) nextGroup() (err error) {
 	}
 	p.group = &groupReader{
 		rowGroup: p.groups[0],
-		readers:  map[int]parquet.ColumnChunkValueReader{},
+		readers:  map[int]valueReader{},
 		buffer:   make([]parquet.Value, min(p.groups[0].NumRows(), int64(16+blockCells/len(p.columns)))),
 	}
 	p.groups = p.groups[1:]
@@ -142,10 +142,10 @@ func (p *parquetRows) Scan(columns []*table.Column) (err error) {
 // A groupReader decodes a row group, block by block.
 type groupReader struct {
 	rowGroup
-	readers map[int]parquet.ColumnChunkValueReader // by the column's index in the file
-	buffer  []parquet.Value                        // has one value for each row of a block
-	done    int64                                  // number of decoded rows
-	bytes   int64                                  // their size; a dictionary can make that far more than is declared
+	readers map[int]valueReader // by the column's position in the file
+	buffer  []parquet.Value     // has one value for each row of a block
+	done    int64               // number of decoded rows
+	bytes   int64               // their size; a dictionary can make that far more than is declared
 }
 
 func (g *groupReader) read(columns []parquetColumn, skipped map[int]bool, spare []table.Value) (block []table.Value, err error) {
@@ -175,12 +175,11 @@ func (g *groupReader) read(columns []parquetColumn, skipped map[int]bool, spare 
 
 // readColumn decodes the next values of a column to into[0], into[stride] and so on.
 func (g *groupReader) readColumn(c *parquetColumn, rows int, into []table.Value, stride int) error {
-	leaf := c.stored.Index()
-	if g.readers[leaf] == nil {
-		g.readers[leaf] = parquet.NewColumnChunkValueReader(g.ColumnChunks()[leaf])
+	if g.readers[c.position] == nil {
+		g.readers[c.position] = g.values(c)[0]
 	}
 	for row := 0; row < rows; {
-		n, err := g.readers[leaf].ReadValues(g.buffer[:rows-row])
+		n, err := g.readers[c.position].ReadValues(g.buffer[:rows-row])
 		if err != nil {
 			return damaged(err)
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"reflect"
+	"slices"
 
 	"github.com/parquet-go/parquet-go"
 	"github.com/parquet-go/parquet-go/compress"
@@ -14,13 +15,28 @@ import (
 
 // An OutputColumn is a column for Write.
 type OutputColumn struct {
-	Name string
+	Name string   // a copy without one keeps that of its source
 	Type CellType // of its cells
 	Copy int      // index of the input column whose values and type it has instead, or -1
 }
 
 // The writer holds one row group in memory, of about groupBytes.
 const groupBytes = 32 << 20
+
+// dictionaryBytes limits the dictionary of a column in a row group.
+const dictionaryBytes = 1 << 20
+
+// CheckCopy returns the error that Write would return for a copy of all columns, because the parts disagree on a type.
+func CheckCopy(from *tablefile.Reader) error {
+	if rows, ok := from.Parquet().(*parquetRows); ok {
+		for position := range rows.stored {
+			if err := rows.conflicts[position]; err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
 
 // Write writes a Parquet file. next returns a row's cells in the columns that are no copies, and io.EOF after the
 // last row. If from is Parquet, it must have as many rows; otherwise no column may be a copy. The position of from does
@@ -32,6 +48,14 @@ func Write(file io.Writer, from *tablefile.Reader, columns []OutputColumn, next 
 		input = &rows.parquetTable
 	}
 	w := &parquetWriter{fields: input.outputFields(columns), next: next, values: make([][]parquet.Value, len(columns))}
+	for _, f := range w.fields {
+		if f.isStored() && input.conflicts[f.source.position] != nil {
+			return input.conflicts[f.source.position]
+		}
+	}
+	if err := input.findCategories(w.fields); err != nil {
+		return err
+	}
 	w.Writer = parquet.NewWriter(file, input.writerOptions(w.fields)...)
 	if from.IsParquet() {
 		err = w.copyTable(input)
@@ -49,17 +73,19 @@ type outputField struct {
 	parquet.Node
 	name     string
 	source   *parquetColumn // nil unless it is a copy
-	leaves   []int          // if source is stored, its indexes in the input file; a nested column has several
-	cellType CellType       // otherwise
+	cellType CellType       // unless source is stored
 
-	categorical parquet.Type // see withCategories; nil for other columns
+	categories map[*parquet.Column]*categorySet // of its categorical leaves
 }
+
+// isStored reports whether the field is a copy of a column that the input's files have.
+func (f outputField) isStored() bool { return f.source != nil && f.source.stored != nil }
 
 func (f outputField) Name() string { return f.name }
 
 func (f outputField) Type() parquet.Type {
-	if f.categorical != nil {
-		return f.categorical
+	if leaf, ok := f.Node.(*parquet.Column); ok && f.categories[leaf] != nil {
+		return categoricalType{Type: leaf.Type(), categories: f.categories[leaf].values}
 	}
 	return f.Node.Type()
 }
@@ -80,7 +106,7 @@ func (outputField) Compression() compress.Codec { return &parquet.Snappy }
 // Fields applies the same to nested columns.
 func (f outputField) Fields() (fields []parquet.Field) {
 	for _, field := range f.Node.Fields() {
-		fields = append(fields, outputField{Node: field, name: field.Name()})
+		fields = append(fields, outputField{Node: field, name: field.Name(), categories: f.categories})
 	}
 	return fields
 }
@@ -113,12 +139,8 @@ func (p *parquetTable) outputFields(columns []OutputColumn) (fields []outputFiel
 			f.name = fmt.Sprint(c.Name, ".", n)
 		}
 		taken[f.name] = true
-		if f.source != nil && f.source.stored != nil {
-			f.Node = f.source.stored
-			f.leaves = leavesOf(f.source.stored)
-			if f.source.isCategorical {
-				f.categorical = withCategories(f.source.stored)
-			}
+		if f.isStored() {
+			f.Node = f.source.stored.Column
 		} else {
 			if f.source != nil {
 				f.cellType = p.impliedType(f.source)
@@ -130,9 +152,9 @@ func (p *parquetTable) outputFields(columns []OutputColumn) (fields []outputFiel
 	return fields
 }
 
-func leavesOf(c *parquet.Column) (leaves []int) {
+func leavesOf(c *parquet.Column) (leaves []*parquet.Column) {
 	if c.Leaf() {
-		return []int{c.Index()}
+		return []*parquet.Column{c}
 	}
 	for _, child := range c.Columns() {
 		leaves = append(leaves, leavesOf(child)...)
@@ -152,20 +174,20 @@ func (p *parquetTable) writerOptions(fields []outputField) []parquet.WriterOptio
 	options := []parquet.WriterOption{
 		parquet.NewSchema("schema", root),
 		parquet.DataPageVersion(1), // which every reader knows
-		parquet.DictionaryMaxBytes(1 << 20),
+		parquet.DictionaryMaxBytes(dictionaryBytes),
 		parquet.PageBufferSize(min(parquet.DefaultPageBufferSize, groupBytes/len(fields))),
 	}
-	if copies == 0 {
+	if !slices.ContainsFunc(fields, outputField.isStored) {
 		return options
 	}
 	pandas := ""
 	if copies == len(p.columns) {
-		pandas = pandasMetadata(p.first)
+		pandas = p.pandasMetadata(fields)
 	}
 	if pandas != "" {
 		options = append(options, parquet.KeyValueMetadata("pandas", pandas))
 	}
-	if schema := arrowSchema(p.first, fields, pandas); schema != "" {
+	if schema := arrowSchema(fields, pandas); schema != "" {
 		options = append(options, parquet.KeyValueMetadata(arrowKey, schema))
 	}
 	return options

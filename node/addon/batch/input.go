@@ -15,6 +15,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/images"
 	"caucus/ml/tablefile"
+	"caucus/ml/tablefile/parquetfile"
 )
 
 // Stdin is the path that means standard input.
@@ -133,6 +134,9 @@ func (j *job) openInput(ctx context.Context) (err error) {
 		j.Layout.Progress = j.Progress("asking")
 	}
 	j.in, err = j.input.rows(j.Layout)
+	if err == nil && j.isCompact() {
+		return parquetfile.CheckCopy(j.in)
+	}
 	return err
 }
 
