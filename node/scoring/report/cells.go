@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"gonum.org/v1/gonum/floats/scalar"
+
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/scoring/metrics"
@@ -159,17 +161,29 @@ func formatScore(s, joint api.Score) map[string]string {
 	if joint.Counted >= 1000 {
 		text[accuracy] = text[accuracyDecimal]
 	}
-	text[confidenceInterval] = fmt.Sprintf("%.0f to %.0f%%", 100*s.Low, 100*s.High)
+	text[confidenceInterval] = formatInterval(100*s.Accuracy, 100*s.Low, 100*s.High, 1) + "%"
 	if s.AUC != nil {
 		text[auc] = fmt.Sprintf("%.3f", *s.AUC)
 	}
-	if len(s.AUCRange) == 2 {
-		text[auc] += fmt.Sprintf(" (%.2f to %.2f)", s.AUCRange[0], s.AUCRange[1])
+	if s.AUC != nil && len(s.AUCRange) == 2 {
+		text[auc] += " (" + formatInterval(*s.AUC, s.AUCRange[0], s.AUCRange[1], 3) + ")"
 	}
 	if s.LogLoss != nil {
 		text[logLoss] = fmt.Sprintf("%.3f", *s.LogLoss)
 	}
 	return text
+}
+
+// formatInterval formats the interval of a score that is shown with so many decimals. Its ends have one fewer,
+// unless it would then lack the score, or have no width.
+func formatInterval(score, low, high float64, decimals int) string {
+	score = scalar.RoundEven(score, decimals)
+	from := scalar.RoundEven(low, decimals-1)
+	to := scalar.RoundEven(high, decimals-1)
+	if from <= score && score <= to && from < to {
+		decimals--
+	}
+	return fmt.Sprintf("%.*f to %.*f", decimals, low, decimals, high)
 }
 
 // addBound sets the score of a member that has only an upper bound. Like an accuracy, that is withheld below minErrors.
