@@ -281,7 +281,7 @@ func (e *Evaluator) Leaderboard(o consensus.Options) *api.Evaluation {
 		r.Thresholds = thresholds
 	}
 	if e.Table != nil && e.Table.Units != nil && r.View.Self.HasFolds() {
-		notes = append(notes, finding.HeldTogether.With())
+		notes = append(notes, finding.HeldTogether.With("persons", e.Table.Persons != nil))
 	}
 	board := r.Leaderboard(o.Method, o.For, notes...)
 	if e.Here {

@@ -51,7 +51,7 @@ var (
 	Twins         = Kind{"twins", "in the features of {{.member}}, most rows are duplicates, so its score may be slightly optimistic"}
 	NoNumber      = Kind{"no_number", "the target of {{rows .rows \"\"}} is not a number"}
 	UnknownAnswer = Kind{"unknown_answer", `no model knows the true class of {{rows .rows ""}}, such as {{printf "%.40s" .example}}`}
-	HeldTogether  = Kind{"held_together", "duplicates and the rows of one person were kept in the same fold. Ungrouped cross-validation would overestimate the scores"}
+	HeldTogether  = Kind{"held_together", "{{if .persons}}duplicates and the rows of one person{{else}}duplicate or correlated rows{{end}} were kept in the same fold. Ungrouped cross-validation would overestimate the scores"}
 	FarAhead      = Kind{"far_ahead", "{{.member}} is far ahead, and Caucus found no leakage. Check that it does not use another model trained on these rows"}
 	LaterDates    = Kind{"later_dates", `these folds are random. In a time-based split on {{printf "%.40s" .column}}, {{.member}} has ` +
 		`{{if .error}}an MAE of {{off .error}}{{else}}an accuracy of {{percent .accuracy}}{{end}}`}
