@@ -240,8 +240,11 @@ func (s *Server) choose(ctx context.Context, all []candidate, rows []ml.Row) (_ 
 	}
 	best := s.chooseAmongConstant(ctx, same)
 	hasInvalidRows := slices.ContainsFunc(s.Card().Columns, func(c ml.Column) bool { return !c.IsFreeText() })
-	if best != nil && reason != nil && reason.Kind >= wire.WrongLabel && hasInvalidRows {
-		if ignores, _ := s.ignoresInvalidRow(ctx, best); ignores { // the server reads only the format that got an unknown class
+	if best == nil || reason == nil || !hasInvalidRows {
+		return best, refused, reason
+	}
+	if reason.Kind >= wire.WrongLabel || s.refusesOnlyOwnNames(same, refused) {
+		if ignores, _ := s.ignoresInvalidRow(ctx, best); ignores { // the server reads only a format that failed
 			return nil, refused, reason
 		}
 	}

@@ -2,6 +2,8 @@ package upstream
 
 import (
 	"context"
+	"reflect"
+	"slices"
 
 	"caucus/ml"
 	"caucus/node/model/upstream/contract"
@@ -38,6 +40,36 @@ func (s *Server) tryRealisticRows(ctx context.Context, refused []candidate, made
 		return nil, unreadable(&likely, contract.WithoutQuote(contract.ErrNoMatch, likely.samples()[0].Reply))
 	}
 	return nil, nil
+}
+
+// refusesOnlyOwnNames reports whether the server takes a request with placeholder names, but refuses the same one with
+// those of the features. Then it reads these names, and objects to the made-up values, such as 3.5 rooms.
+func (s *Server) refusesOnlyOwnNames(accepted []*candidate, refused []candidate) bool {
+	for _, f := range refused {
+		if !hasRealNames(&f) || !sameOrder(f.columns, s.Card().Columns) {
+			continue
+		}
+		isTwin := func(other *candidate) bool {
+			return isNumbered(other.columns) && reflect.DeepEqual(withoutNames(other.Format), withoutNames(f.Format))
+		}
+		if slices.ContainsFunc(accepted, isTwin) {
+			return true
+		}
+	}
+	return false
+}
+
+// withoutNames returns a query or a JSON body without its field names, and other formats unchanged.
+func withoutNames(format wire.Format) wire.Format {
+	switch f := format.(type) {
+	case wire.Query:
+		f.Names = nil
+		return f
+	case wire.JSONBody:
+		f.Names = nil
+		return f
+	}
+	return format
 }
 
 // testRealistic tests f with training rows if the server is local, and otherwise with sentences for texts.

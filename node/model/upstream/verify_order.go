@@ -131,7 +131,8 @@ func (s *Server) trainingTrial(card ml.Card, n int) trial {
 		if s.table.Numbers != nil {
 			t.answers = append(t.answers, ml.Prediction{Number: s.table.Numbers[i]})
 		} else {
-			t.answers = append(t.answers, ml.Prediction{Label: ml.MatchLabel(card.Labels, s.table.TargetText(i))})
+			class := t.card.Label(s.table.TargetText(i))
+			t.answers = append(t.answers, ml.Prediction{Label: ml.MatchLabel(t.card.Labels, class)})
 		}
 	}
 	t.rows = card.ReadTexts(t.rows)

@@ -32,6 +32,9 @@ func (s *Server) warnings(f *candidate) (notes []string) {
 	if note := s.orderWarning(f); note != "" {
 		notes = append(notes, note)
 	}
+	if note := echoWarning(f); note != "" {
+		notes = append(notes, note)
+	}
 	if f.untyped != nil {
 		const text = "the server gets numbers for %s, without units or leading zeros. " +
 			"If its model takes strings there, give its training table with --data"

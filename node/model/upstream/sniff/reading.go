@@ -151,6 +151,19 @@ func (d *detector) isEcho(r *reading) bool {
 	return false
 }
 
+// advised returns settings that select r, in the form to propose. Probabilities get their own flag, since the apps of
+// a vote share the flags, and --reply would silence those that return a class. It needs that no field has the class.
+func (d *detector) advised(s contract.Settings, r *reading) contract.Settings {
+	if !r.Prediction.IsZero() || !d.Stated.Prediction.IsZero() || !d.Stated.Probabilities.IsZero() {
+		return s
+	}
+	if !slices.ContainsFunc(newDetector(d.Evidence).readings(), d.mayBeDecision) {
+		s.Probabilities = s.Prediction
+		s.Prediction = ""
+	}
+	return s
+}
+
 // settings returns the flags that select r.
 func (d *detector) settings(r *reading) contract.Settings {
 	s := contract.Settings{Prediction: cmp.Or(r.Prediction.String(), r.Probabilities.String())}

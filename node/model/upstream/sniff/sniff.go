@@ -187,7 +187,7 @@ func (d *detector) listFlags(readings ...*reading) string {
 	const maxListed = 4
 	var list []string
 	for _, r := range readings[:min(len(readings), maxListed)] {
-		list = append(list, d.settings(r).Flags())
+		list = append(list, d.advised(d.settings(r), r).Flags())
 	}
 	return strings.Join(list, ", or ")
 }

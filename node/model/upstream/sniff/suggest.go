@@ -57,6 +57,9 @@ func Suggest(e Evidence, stated contract.Settings) (all []Suggestion) {
 	for i := 1; i < len(all); i++ {
 		all[i].IsRival = d.isRivalSuggestion(all[i], all[:i])
 	}
+	for i, s := range all {
+		all[i].Settings = d.advised(s.Settings, s.reading)
+	}
 	return all
 }
 
