@@ -42,6 +42,8 @@ type Card struct {
 	Dropped []string `json:"-"` // private columns, of which Redacted keeps only the name and the type
 
 	PersonCounts []map[string]int `json:"-"` // see CountingPersons
+
+	Spelling Spelling `json:"-"` // the names that Canonical has replaced; teammates get only the standard ones
 }
 
 // A Column is one feature.

@@ -36,6 +36,9 @@ func (c Config) card() team.Card {
 	if card.KeepsTest = c.HiddenTest.Test != nil && !c.Here; c.HiddenTest.Offered != nil {
 		card.HandsOut = c.HiddenTest.Offered.Digest
 	}
+	if c.Table != nil {
+		card.Spelling = c.Table.Spelling
+	}
 	if t := c.Table; t != nil && t.Len() >= c.MinRows {
 		card.StatesPersons = t.StatesPersons
 		card.Skew = weight.ClassImbalance(t.Y, len(t.Labels))

@@ -99,7 +99,11 @@ func (p fromParent) table(card ml.Card, drop []string) (*dataset.Dataset, error)
 	if err := csv.NewWriter(&file).WriteAll(lines); err != nil {
 		return nil, err
 	}
-	return dataset.Read(&file, o)
+	t, err := dataset.Read(&file, o)
+	if err == nil {
+		t.Spelling = ml.Spelling{} // the card has it, without a made-up target
+	}
+	return t, err
 }
 
 // addParentTable makes the parent's training data the table of d, without the dropped columns.

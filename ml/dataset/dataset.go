@@ -48,6 +48,8 @@ type Dataset struct {
 
 	LegacyNames map[string]string // see the function LegacyNames
 
+	Spelling ml.Spelling // for Iris, the file's names for Target and Labels
+
 	// Where the target and the rows are in the source file. Both fields are empty for images.
 	AnswerName string // the file's spelling of Target
 	InFile     []int  // for each row, its index in the tablefile.Reader
@@ -181,6 +183,7 @@ func choose(rows *tablefile.Table, o Options) (*Dataset, error) {
 	f.noteDates(t)
 	canonical := ml.Card{Target: t.Target, Labels: t.Labels, Columns: t.Columns}.Canonical()
 	t.Target, t.Labels, t.Columns = canonical.Target, canonical.Labels, canonical.Columns
+	t.Spelling = canonical.Spelling
 	if err := f.ignore(t, ignored); err != nil {
 		return nil, err
 	}

@@ -42,6 +42,8 @@ type modelFile[Card, Classifier any] struct {
 	Classifier  Classifier  `json:"classifier"`
 
 	Autocorrelated bool `json:"autocorrelated,omitempty"` // releases before 0.10.0 ignore it
+
+	Spelling ml.Spelling `json:"spelling,omitzero"` // releases before 0.11.0 ignore it
 }
 
 // KeepsRows reports whether the rows that the model was fitted on can be read from its file. A file cannot lie about
@@ -70,6 +72,7 @@ func (m *Model) WithoutFingerprints() *Model {
 	other := *m
 	other.trained, other.card = nil, m.card.Rounded()
 	other.autocorrelated = false
+	other.card.Spelling = ml.Spelling{}
 	return &other
 }
 
@@ -87,6 +90,7 @@ func (m *Model) Save(w io.Writer) error {
 		Vocabulary:     m.classifier.Vocabulary,
 		Classifier:     m.classifier.Classifier,
 		Autocorrelated: m.autocorrelated,
+		Spelling:       m.card.Spelling,
 	}
 	b, err := json.Marshal(f)
 	if err != nil {
@@ -128,6 +132,7 @@ func Load(r io.Reader) (*Model, error) {
 		return nil, errors.New("the model file is damaged: it has no valid model card")
 	}
 	card = card.WithZeroCounts() // lent copies and files from before 0.4.0 have no category counts
+	card.Spelling = f.Spelling
 	classifier, err := loadClassifier(card, f.Classifier)
 	if err != nil {
 		return nil, err

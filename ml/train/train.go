@@ -85,6 +85,7 @@ func New(ctx context.Context, t *dataset.Dataset, o Options) (*Model, error) {
 	}
 	m := &Model{encoder: ml.NewEncoder(t.Columns), params: o.Params, table: weak.Make(t)}
 	m.card = ml.Card{Kind: o.Kind, Target: t.Target, Labels: t.Labels, Columns: t.Columns, Number: t.NumberCard(), Rows: t.Len(), LeftOut: t.LeftOut}
+	m.card.Spelling = t.Spelling
 	data := encode(m.encoder, t, sampleOf(t.Len(), t.Len()))
 	data.Keys = keysIfLarge(t)
 	m.trained = fingerprints(data)

@@ -19,6 +19,7 @@ type Table struct {
 	Exact         bool         `json:"exact,omitempty" description:"do not round probabilities; before 0.8.0, also predictions"`
 	Pictures      []string     `json:"pictures,omitempty" description:"each row's image in base64, if the team classifies images; the CSV cells are then only echoed"`
 	Preview       bool         `json:"preview,omitempty" description:"also return the first and the least confident rows as JSON (since 0.10.0)"`
+	OwnSpelling   bool         `json:"own_spelling,omitempty" description:"spell the Iris classes as this node's table does, also in labels (since 0.11.0)"`
 	Options
 
 	// Header and Raw replace CSV, for a node with Card.ColumnarTable. Raw has raw values (see table.FormatRaw), and needs

@@ -134,6 +134,8 @@ type Card struct {
 
 	ColumnarTable bool `json:"columnar_table,omitempty" description:"POST /consensus/table also takes the CLI's binary tables (since 0.10.0)"`
 
+	OwnNames ml.Spelling `json:"own_names,omitzero" description:"for Iris, the names in this node's table that differ from target and classes (since 0.11.0)"`
+
 	ml.Card
 	Classes []string    `json:"classes" description:"the classes of all members; the prediction of /consensus is an index into this list"`
 	Others  []ml.Column `json:"others,omitempty" description:"features that only teammates use: first those that are constant here, then optional ones with empty set; needs the password"`

@@ -31,7 +31,7 @@ func (w *answerWriter) addToPreview(r *Round, row int, t tally, raw ml.Row) {
 	}
 	shown.Cells = table.AppendFormatted(nil, raw)
 	if t.counted > 0 {
-		_, shown.Label = formatAnswer(r.Labels, t.Label, t.Number, t.Margin)
+		_, shown.Label = formatAnswer(w.classes, t.Label, t.Number, t.Margin)
 		shown.Interval = r.intervalOf(t)
 	}
 	if isFirst {

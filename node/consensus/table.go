@@ -24,7 +24,12 @@ func PredictTable(ctx context.Context, view *team.View, q api.Table, o Options, 
 	if err != nil {
 		return nil, err
 	}
-	out, err := newColumns(view, q)
+	var spelling ml.Spelling
+	if q.OwnSpelling {
+		spelling = view.Schema.Spelling
+	}
+	classes := spelling.Apply(view.Labels)
+	out, err := newColumns(view, q, classes)
 	if err != nil {
 		return nil, err
 	}
@@ -35,6 +40,7 @@ func PredictTable(ctx context.Context, view *team.View, q api.Table, o Options, 
 	w := answerWriter{Writer: csv.NewWriter(&text), ScoredTable: out, decimalComma: table.DecimalComma(), exact: q.Exact}
 	w.Comma = table.Separator()
 	w.isBrief = q.Raw != nil
+	w.classes = classes
 	w.writeHeader(view, table.Header())
 	out.Header = text.String()
 	text.Reset()
@@ -70,7 +76,7 @@ func PredictTable(ctx context.Context, view *team.View, q api.Table, o Options, 
 const spareColumns = 250
 
 // newColumns returns an empty result that lists the members and the labels that get an output column.
-func newColumns(view *team.View, q api.Table) (*api.ScoredTable, error) {
+func newColumns(view *team.View, q api.Table, classes []string) (*api.ScoredTable, error) {
 	if len(q.Members) > len(view.Voters)+spareColumns || len(q.Labels) > len(view.Labels)+spareColumns {
 		return nil, fmt.Errorf("%d members and %d classes are more than this team has: leave them out", len(q.Members), len(q.Labels))
 	}
@@ -85,7 +91,7 @@ func newColumns(view *team.View, q api.Table) (*api.ScoredTable, error) {
 		slices.Sort(out.Members)
 	}
 	if q.Probabilities && out.Labels == nil {
-		out.Labels = view.Labels
+		out.Labels = classes
 	}
 	return out, nil
 }
@@ -97,6 +103,7 @@ type answerWriter struct {
 	decimalComma     bool     // write 3,14 as the input file does, so that spreadsheets can read it
 	exact            bool     // don't round probabilities and agreement
 	isBrief          bool     // leave out the input's columns, and the reasons for doubts
+	classes          []string // View.Labels, as the output spells them
 	voters, labels   []int    // for each of Members and Labels, its index in View.Voters or View.Labels; -1 if absent
 	written          int      // number of rows written
 	line             []string // buffer, reused for each row
@@ -105,7 +112,7 @@ type answerWriter struct {
 func (w *answerWriter) writeHeader(view *team.View, names []string) {
 	line := slices.Clone(names)
 	for _, label := range w.Labels {
-		line, w.labels = append(line, "probability_"+label), append(w.labels, slices.Index(view.Labels, label))
+		line, w.labels = append(line, "probability_"+label), append(w.labels, slices.Index(w.classes, label))
 	}
 	if w.Sure != "" {
 		line = append(line, w.Sure)
@@ -147,7 +154,7 @@ func (w *answerWriter) write(r *Round, row int, t tally, raw ml.Row) {
 		cells = append(cells, w.confidenceCell(t))
 	}
 	if t.counted > 0 {
-		cells = append(cells, w.answer(r, t.Label, t.Number), w.number(t.Agreement, 3))
+		cells = append(cells, w.answer(t.Label, t.Number), w.number(t.Agreement, 3))
 	} else {
 		cells = append(cells, "", "")
 	}
@@ -155,7 +162,7 @@ func (w *answerWriter) write(r *Round, row int, t tally, raw ml.Row) {
 		cell := ""
 		if i >= 0 && r.voters[i].voted(row) {
 			b := r.voters[i].ballots[row]
-			cell = w.answer(r, b.Label, b.Predicted())
+			cell = w.answer(b.Label, b.Predicted())
 		}
 		cells = append(cells, cell)
 	}
@@ -187,9 +194,9 @@ func (w *answerWriter) confidenceCell(t tally) string {
 }
 
 // answer formats a label, or a number with all its digits and the file's decimal separator.
-func (w *answerWriter) answer(r *Round, label int, number float64) string {
-	if len(r.Labels) > 0 {
-		return table.EscapeFormula(r.Labels[label])
+func (w *answerWriter) answer(label int, number float64) string {
+	if len(w.classes) > 0 {
+		return table.EscapeFormula(w.classes[label])
 	}
 	return w.localize(strconv.FormatFloat(number, 'f', -1, 64))
 }

@@ -197,8 +197,16 @@ func newTableReader(own ml.Card, reader *tablefile.Reader, forms []table.Form, n
 	if note := missingColumns(own, ownNames, rows.names); note != "" {
 		rows.Notes = append(rows.Notes, note)
 	}
-	rows.target = rows.names.Find(own.Target)
+	rows.target = rows.findTarget()
 	return rows, nil
+}
+
+// findTarget returns the index of the target column, or -1. Its name in the training table precedes the standard one.
+func (t *TableReader) findTarget() int {
+	if name := t.own.Spelling.Target; name != "" && t.names.Find(name) >= 0 {
+		return t.names.Find(name)
+	}
+	return t.names.Find(t.own.Target)
 }
 
 // parsesRawCells reports whether a file's cells should stay text, for the model's column c to parse. They should if c is a

@@ -27,6 +27,10 @@ func (t *TableReader) matchByPosition() error {
 	switch {
 	case columns[0] == "column1": // the file has no header
 		indexes := t.own.Indexes(len(columns))
+		endsWithTarget := columns[len(columns)-1] == t.own.Spelling.Target // the training table had no header either
+		if indexes == nil && endsWithTarget {
+			indexes = t.own.Indexes(len(columns) - 1)
+		}
 		if indexes == nil {
 			return fmt.Errorf("the file has no header row, so it needs this node's %d features in order, but it has %d columns. The features are %s", len(features), len(columns), phrase.Names(features))
 		}
@@ -37,7 +41,7 @@ func (t *TableReader) matchByPosition() error {
 		t.names = NewNames(columns)
 		t.Notes = append(t.Notes, "the file has no header row, so its columns were read in this order: "+phrase.Names(features))
 	case t.ownNames.arePlaceholders():
-		if len(columns) != len(features) || t.names.Find(t.own.Target) >= 0 {
+		if len(columns) != len(features) || t.findTarget() >= 0 {
 			return fmt.Errorf("the model has %d unnamed features, and the file has the columns %s. Keep only the features, in training order. %s", len(features), phrase.Names(columns), nameFeatures)
 		}
 		t.names = NewNames(features)

@@ -75,6 +75,7 @@ var rules = map[string]map[string]rule{
 	"ml.Spread":            {"Base": digits(6), "Slope": digits(2), "Least": digits(2)}, // Base is made of three rounded numbers
 	"ml.Later":             {"Column": name, "Days": digits(2), "Until": inWeeks, "Accuracy": ofAll, "Error": digits(2), "Most": digits(2)},
 	"ml.Facts":             {"Always": label, "Fixed": digits(2), "GiveAway": name, "Alone": digits(2)},
+	"ml.Spelling":          {"Target": name, "Classes": label},
 	"ml.Reliance":          {"Column": name, "Loss": digits(2)},
 	"ml.Rare":              {"Label": label, "Rows": ofAll, "Found": ofAll},
 	"centroids.Set":        {"Rows": atLeastFive, "Means": digits(3)},

@@ -179,6 +179,9 @@ func (t *Team) UnredactedCard(m ml.Model) ml.Card {
 	card := m.Card().CountingPersons(t.personCounts)
 	card.Facts = cmp.Or(t.heldOutFacts.Load(), card.Facts)
 	card.Dropped = t.dropped
+	if !t.spelling.IsZero() {
+		card.Spelling = t.spelling
+	}
 	return card
 }
 

@@ -40,6 +40,7 @@ type Team struct {
 	heldOutFacts atomic.Pointer[ml.Facts] // diagnostics of an external model, added to its model card by SetFacts
 	dropped      []string                 // see ml.Card.Dropped
 	personCounts []map[string]int         // see ml.Card.CountingPersons
+	spelling     ml.Spelling              // of the training table, which an external model's card lacks
 
 	mu    sync.Mutex
 	facts Facts
@@ -50,6 +51,7 @@ type Team struct {
 func New(c *cluster.Cluster, folder *state.Folder, log *slog.Logger, model ml.Model, own Card) *Team {
 	t := &Team{Cluster: c, Folder: folder, Log: log, dropped: own.Dropped, changed: make(chan struct{}, 1)}
 	t.personCounts = own.PersonCounts
+	t.spelling = own.Spelling
 	t.ctx, t.stop = context.WithCancel(context.Background())
 	t.Queue = queue.New(t.ctx)
 	t.facts.queue = t.Queue

@@ -76,7 +76,9 @@ func renameLabels(t *dataset.Dataset, names []string) bool {
 			return true
 		}
 	}
-	return false
+	standard := ml.Card{Labels: names, Columns: t.Columns}.Canonical().Labels // Iris has standard names in t
+	isUnknown := func(label string) bool { return !slices.Contains(standard, label) }
+	return t.Labels != nil && !slices.ContainsFunc(t.Labels, isUnknown)
 }
 
 // examples returns up to 20 rows of t, with only the given columns, as examples for a language model. t may be nil.

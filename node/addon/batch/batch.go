@@ -61,6 +61,9 @@ type job struct {
 	journal *journal     // nil without --check, or when resuming a run that did not use --check
 	summary summary
 
+	spelling    ml.Spelling // of the classes in the output
+	hasOwnClass bool        // the resumed output has a class in that spelling
+
 	resumeAt  resumePoint
 	saved     savedRows
 	skipped   ml.Row    // the input row that nextCopied has read last
@@ -107,8 +110,10 @@ func (j *job) prepare(ctx context.Context, connect func() (*api.Client, error)) 
 	if j.card, err = j.client.Card(ctx); err != nil {
 		return err
 	}
+	j.spelling = j.card.OwnNames
 	if j.sample != nil {
 		j.sample.card = j.card.Card
+		j.followSample()
 	}
 	j.summary = summary{File: &j.File, number: j.card.Number != nil, reasons: map[string]string{}, silent: map[string]int{}}
 	return nil
@@ -266,6 +271,7 @@ func (j *job) newRequest() api.Table {
 	return api.Table{
 		Forms: j.forms, Members: j.summary.members, Labels: j.labels, Options: j.options,
 		Probabilities: j.Probabilities, Sure: j.Sure, Exact: j.sample != nil,
+		OwnSpelling: len(j.spelling.Classes) > 0,
 	}
 }
 

@@ -133,7 +133,7 @@ func (j *job) parquetColumns() (all []parquetfile.OutputColumn, converted []cell
 
 // classType returns the type that holds all classes, so that it does not depend on which of them are predicted.
 func (j *job) classType() (t parquetfile.CellType) {
-	for _, class := range j.card.Classes {
+	for _, class := range j.classes() {
 		if j.sample != nil {
 			class = j.sample.plan.spelling[class]
 		}

@@ -127,6 +127,7 @@ func (j *job) skipFinished(nextInput func() ([]string, error)) (at resumePoint, 
 			line, _ := answered.FieldPos(0)
 			return at, j.otherRowsError(line)
 		}
+		j.followOutput(j.savedPrediction(cells))
 		j.keepForRecheck(input, cells)
 		at.end = end
 		j.countEarlier(cells)
@@ -174,7 +175,7 @@ func (j *job) finishWithoutReply() error {
 		return nil
 	}
 	// A submission does not name the columns of the replies, which the final checks and a workbook need.
-	j.labels = j.card.Classes
+	j.labels = j.classes()
 	j.header = slices.Concat(j.in.Header(), j.labels, []string{"prediction", "agreement"})
 	return j.sample.makePlan(j.in.Header(), j.labels)
 }
@@ -199,8 +200,9 @@ func (j *job) countEarlier(cells []string) {
 // input. copied[i] is the index of the input column that output column i copies, or -1.
 func (j *job) restoreHeader(header []string) (copied []int, ok bool) {
 	if j.sample != nil {
-		j.sample.labels = j.card.Classes
+		j.sample.labels = j.classes()
 		l := j.sample.layout(j.in.Header())
+		j.sample.savedAnswer = l.answer
 		j.sample.written.idColumns = j.sample.idColumns(l)
 		return l.copied, slices.Equal(header, j.sample.names)
 	}
@@ -215,7 +217,9 @@ func (j *job) restoreHeader(header []string) (copied []int, ok bool) {
 		names = names[:len(names)-1]
 	}
 	for _, name := range names {
-		j.labels = append(j.labels, strings.TrimPrefix(name, "probability_"))
+		class := strings.TrimPrefix(name, "probability_")
+		j.labels = append(j.labels, class)
+		j.followOutput(class)
 	}
 	for _, name := range header[end+2:] {
 		if bare := strings.TrimSuffix(name, api.MemberSuffix); slices.Contains(header[inputs:end+2], bare) {

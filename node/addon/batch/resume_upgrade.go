@@ -41,7 +41,7 @@ func (j *job) matchesReading(layout tablefile.Layout, next func(*tablefile.Reade
 	if err != nil {
 		return false
 	}
-	legacy := job{File: j.File, format: j.format, in: in, card: j.card, sample: j.sample}
+	legacy := job{File: j.File, format: j.format, in: in, card: j.card, sample: j.sample, spelling: j.spelling}
 	legacy.summary = summary{File: &File{}, silent: map[string]int{}}
 	_, err = legacy.skipFinished(func() ([]string, error) { return next(in) })
 	return err == nil

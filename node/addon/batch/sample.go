@@ -42,6 +42,8 @@ type sample struct {
 	input         *excerpt      // first rows of the input file; nil for a folder
 	folder        []images.File // the input images, if the input is a folder
 
+	savedAnswer int // index of the prediction in a resumed output, or -1
+
 	plan    plan
 	written outputStats
 }

@@ -44,7 +44,7 @@ func (j *job) predictionColumn() int {
 func (j *job) sheetColumns() []sheetColumn {
 	inputs := len(j.in.Header())
 	prediction := j.predictionColumn()
-	textLabels := slices.ContainsFunc(j.card.Classes, func(label string) bool { _, err := strconv.Atoi(label); return err != nil })
+	textLabels := slices.ContainsFunc(j.classes(), func(label string) bool { _, err := strconv.Atoi(label); return err != nil })
 	columns := make([]sheetColumn, len(j.header))
 	for i, name := range j.header {
 		c := &columns[i]

@@ -126,6 +126,7 @@ func (f file) facts() (team.Facts, error) {
 	if form.Columns, form.LeftOut = f.Columns, f.LeftOut; len(f.Columns) == 0 {
 		return facts, errors.New("it has no features")
 	}
+	form.Spelling = f.Spelling
 	if form.Least == 0 {
 		form = form.WithZeroCounts()
 	}

@@ -44,6 +44,8 @@ type file struct {
 	LeftOut []int               `json:"left_out,omitempty"`
 	Fixed   api.FixedWeights    `json:"weights,omitempty"` // replaces Learned; since format 9
 	Members []json.RawMessage   `json:"members"`           // when the file is loaded, the first member plays the local node (View.Self)
+
+	Spelling ml.Spelling `json:"spelling,omitzero"` // that of the packing node; releases before 0.11.0 ignore it
 }
 
 type member struct {
@@ -102,6 +104,7 @@ func Write(v *team.View, own Own, policy Policy) (*api.Pack, error) {
 		minVersion = 5
 	}
 	f := file{Format: format, Version: minVersion, Learned: v.Learned, Columns: v.Schema.Columns, LeftOut: v.Schema.LeftOut}
+	f.Spelling = v.Schema.Spelling
 	if v.IsFixed() {
 		if err := f.fixWeights(v, ids); err != nil {
 			return nil, err

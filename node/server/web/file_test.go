@@ -32,6 +32,18 @@ func TestExcelStyleCSVIsPredictedInItsFormat(t *testing.T) {
 	p.clean()
 }
 
+func TestDownloadSpellsIrisAsTheOwnTable(t *testing.T) {
+	own := dataset.Iris()
+	own.Spelling.Classes = map[string]string{"setosa": "Iris-setosa"}
+	p := open(t, startNodes(t, own, 1)[0].WebUILink())
+	p.drop("petal_length,petal_width\n1.4,0.2\n")
+	p.see("#first-rows tbody tr", "Iris-setosa")
+	if answers := p.download("#scored a", "rows-answers.csv"); !strings.Contains(answers, "1.4,0.2,Iris-setosa,") {
+		t.Errorf("the answers are %.200s", answers)
+	}
+	p.clean()
+}
+
 func TestBatchShowsMissingFeaturesAndUncertainRows(t *testing.T) {
 	p := open(t, flowers(t)[0].WebUILink())
 	p.drop("plant,petal_length,petal_width\n" + strings.Repeat("small,1.4,0.2\n", 5001) + "between,4.9,1.65\n") // the last row goes into a second request

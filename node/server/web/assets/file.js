@@ -31,7 +31,7 @@ async function score(file) {
     Object.assign(result, { notes: notes ?? [], parts: mark ? ["\ufeff"] : [] });
     for (const [csv, done] of pieces(text, pictures && picturesAtOnce, task.external ? firstExternalRows : undefined)) {
       const theirs = pictures?.slice(result.rows, result.rows + picturesAtOnce);
-      const reply = await call("/consensus/table", { csv, forms, pictures: theirs, members: result.members, patient: true, preview: true, for: byId("file-for").value });
+      const reply = await call("/consensus/table", { csv, forms, pictures: theirs, members: result.members, patient: true, preview: true, own_spelling: true, for: byId("file-for").value });
       if (mine !== last) return;
       if (reply.rows) add(result, reply);
       fill("scored", el("p", null, el("progress", { value: done, "aria-label": "Progress" }), ` ${rowCount(result.rows)}`));
