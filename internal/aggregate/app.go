@@ -1,10 +1,10 @@
 package aggregate
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -143,7 +143,19 @@ func (a *App) unnamedClass(ctx context.Context, row ml.Row) answer {
 	}
 	x, err := contract.Plain.Parse(reply.Label)
 	if isFraction := err == nil && x != math.Trunc(x); isFraction || reply.Label == "" {
-		return answer{err: fmt.Errorf("it returns %s, %w. %s", cmp.Or(reply.Label, "probabilities"), errNoTask, NameTheTask)}
+		return answer{err: fmt.Errorf("it returns %s, %w. %s", describe(reply), errNoTask, NameTheTask)}
 	}
 	return answer{text: reply.Label}
+}
+
+// describe says what a reply without a class has.
+func describe(reply contract.RawPrediction) string {
+	if reply.Label != "" {
+		return reply.Label
+	}
+	numbers := slices.AppendSeq(slices.Clone(reply.Scores), maps.Values(reply.Named))
+	if len(numbers) > 0 && contract.Normalize(numbers) != nil {
+		return "probabilities"
+	}
+	return "several numbers"
 }

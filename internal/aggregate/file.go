@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"regexp"
 	"slices"
@@ -19,6 +20,7 @@ import (
 	"caucus/ml/tablefile"
 	"caucus/node/api"
 	"caucus/node/input"
+	"caucus/node/model/upstream"
 	"caucus/node/model/upstream/contract"
 	"caucus/node/scoring/metrics"
 )
@@ -42,6 +44,9 @@ func (p *Poll) OpenFile(path string, o dataset.Options) (*File, error) {
 	}
 	defer file.Close()
 	known := ml.Card{Target: p.Task.Target, Labels: p.Task.Labels, Number: p.Task.Number, Columns: p.Task.Columns}
+	if p.Task.Table != nil {
+		known.Spelling = p.Task.Table.Spelling
+	}
 	if known.IsImageModel() {
 		return nil, errors.New(`aggregate takes tables. For images, start a node with "caucus serve --upstream URL"`)
 	}
@@ -73,11 +78,27 @@ func (f *File) setTask(known ml.Card) {
 		f.GuessedOrder = AsInFile
 	}
 	f.Task.Columns = ml.AsStored(card.Columns)
+	if f.Task.Table == nil {
+		f.Task.Columns = widenConstants(f.Task.Columns)
+	}
 	f.Task.Labels = card.Labels
 	f.Task.Number = card.Number
 	f.guessesClasses = !known.HasTarget() && card.Labels != nil && f.Task.Reply.Values == ""
 	f.completeIris(known)
 	f.sortsTies = !f.hasTask()
+}
+
+// widenConstants gives a range to the features that are one whole number in all rows. Otherwise the test rows would
+// have fractions there, which an app may refuse.
+func widenConstants(features []ml.Column) []ml.Column {
+	features = slices.Clone(features)
+	for j, c := range features {
+		if c.HasRange() && c.Min == c.Max && c.Min == math.Trunc(c.Min) {
+			near := upstream.ExampleColumn(c.Name, ml.Number(c.Min).String())
+			features[j].Widen(near)
+		}
+	}
+	return features
 }
 
 // completeIris gives a table of Iris flowers the usual order of the features, and all three species.
@@ -195,7 +216,7 @@ func (f *File) cells(r Result, hasDecimalComma bool) []string {
 		}
 		return text
 	}
-	prediction := table.EscapeFormula
+	prediction := func(class string) string { return table.EscapeFormula(f.Outline.Spelling.Class(class)) }
 	if f.Task.Number != nil {
 		prediction = number
 	}

@@ -15,12 +15,10 @@ import (
 // NewApps returns the apps at the given sources, with unique names. weights has a number for each app, or pairs such as
 // localhost:5001=2. An app without a weight has 1.
 func NewApps(names, sources, weights []string) ([]*App, error) {
-	names = slices.Clone(names)
+	plain := numberRepeats(names)
+	names = numberRepeats(withModels(names, sources))
 	var apps []*App
 	for i, source := range sources {
-		if slices.Contains(names[:i], names[i]) {
-			names[i] += fmt.Sprintf(" (%d)", i+1)
-		}
 		apps = append(apps, &App{Name: names[i], Source: source, Weight: 1, checked: map[string]bool{}})
 	}
 	fixed, err := parseWeights(names, weights)
@@ -29,6 +27,9 @@ func NewApps(names, sources, weights []string) ([]*App, error) {
 	}
 	for _, name := range fixed.Names() {
 		i := slices.Index(names, name)
+		if i < 0 {
+			i = slices.Index(plain, name)
+		}
 		if i < 0 {
 			i = slices.Index(sources, name) // a name lacks the query
 		}

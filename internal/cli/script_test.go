@@ -61,6 +61,7 @@ func runScripts(t *testing.T, folder string, env map[string]string) {
 	env["FRACTION"] = flask(t, 27.5)
 	env["FORM"] = formApp(t)
 	env["ENSEMBLE"] = ensembleApp(t)
+	env["FLATS"] = flatsApp(t)
 	testscript.Run(t, testscript.Params{
 		Dir:                 folder,
 		RequireExplicitExec: true,

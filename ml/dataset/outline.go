@@ -36,6 +36,8 @@ func ReadOutline(r *tablefile.Reader, known ml.Card, o Options) (Outline, error)
 		if outline.Columns, err = f.outlineFeatures(target); err != nil {
 			return outline, err
 		}
+	} else {
+		outline.Columns = f.completeFeatures(known.Columns)
 	}
 	outline.Target = ""
 	if target == nil || target.CountNonMissing() == 0 {
@@ -70,6 +72,9 @@ func (f *file) optionalTarget(known ml.Card) (*table.Column, error) {
 	if known.Target != "" {
 		candidates = []int{ml.FindName(names, known.Target)}
 	}
+	if known.Spelling.Target != "" {
+		candidates = slices.Insert(candidates, 0, ml.FindName(names, known.Spelling.Target))
+	}
 	for _, i := range candidates {
 		if i >= 0 && known.Find(names[i]) < 0 {
 			return f.Columns[i], nil
@@ -89,7 +94,7 @@ func (f *file) outlineFeatures(target *table.Column) (features []ml.Column, _ er
 		unused = append(unused, c)
 	}
 	for _, c := range f.Columns {
-		if !slices.Contains(unused, c) && !c.IsRangeIndex && !isBookkeeping(c) {
+		if !slices.Contains(unused, c) && !c.IsRangeIndex && !identifiesRows(c) {
 			features = append(features, outlineFeature(c))
 		}
 	}
@@ -97,6 +102,20 @@ func (f *file) outlineFeatures(target *table.Column) (features []ml.Column, _ er
 		return nil, errors.New("it has no features. Name them with --feature-names")
 	}
 	return features, nil
+}
+
+// completeFeatures describes the features of which only the name is known.
+func (f *file) completeFeatures(known []ml.Column) []ml.Column {
+	features := slices.Clone(known)
+	names := f.names()
+	for j, feature := range known {
+		isDescribed := feature.Text || feature.HasRange()
+		if i := ml.FindName(names, feature.Name); i >= 0 && !isDescribed {
+			features[j] = outlineFeature(f.Columns[i])
+			features[j].Name = feature.Name
+		}
+	}
+	return features
 }
 
 func outlineFeature(c *table.Column) ml.Column {

@@ -57,8 +57,14 @@ func (f *file) labelColumn() (*table.Column, error) {
 
 // isBookkeeping reports whether c looks like metadata added by the exporting program, such as _status or an id.
 func isBookkeeping(c *table.Column) bool {
-	isID := c.Unnamed || IDName.MatchString(c.Name) || rowName.MatchString(c.Name)
-	return strings.HasPrefix(c.Name, "_") || isFormState(c) || isID && len(c.Count(1000)) >= min(c.CountNonMissing(), 1000)
+	return strings.HasPrefix(c.Name, "_") || isFormState(c) || identifiesRows(c)
+}
+
+// identifiesRows reports whether c is named like an id, and has no value twice.
+func identifiesRows(c *table.Column) bool {
+	name := strings.TrimPrefix(c.Name, "_")
+	hasName := c.Unnamed || IDName.MatchString(name) || rowName.MatchString(name)
+	return hasName && len(c.Count(1000)) >= min(c.CountNonMissing(), 1000)
 }
 
 // isFormState reports whether c is the status column that the survey tool REDCap adds to each form, with the values 0, 1
