@@ -16,6 +16,7 @@ import (
 	"caucus/ml/table"
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
+	"caucus/node/export"
 )
 
 // A spec has the settings of one start, and what they replace.
@@ -26,6 +27,7 @@ type spec struct {
 
 	taken     *hiddentest.HandOut // the table of a teammate, if the model is trained on one
 	isPreview bool                // only a privacy report is made, and nothing is saved
+	running   *plan               // the plan whose model is reused, if any
 }
 
 func specOf(d resume.Decision) spec {
@@ -43,7 +45,8 @@ type draft struct {
 	parent fromParent // what a notebook has sent, if the model comes from one
 	notes  []string   // notes about the lent copy and the files of --with; a notebook shows them as warnings
 
-	lacksPersons bool // the stated persons are not found, so no centroids may leave
+	lacksPersons bool            // the stated persons are not found, so no centroids may leave
+	request      *export.Request // what Policy is made from
 }
 
 // note adds notes to d, and prints them unless a notebook will.
@@ -60,17 +63,8 @@ func (h *Host) openDraft(ctx context.Context, config node.Config, model spec, pa
 	if err := config.CheckFounder(); err != nil {
 		return draft{}, terminal.WithCode(terminal.ExitUsage, err)
 	}
-	mayHaveBeenHere := config.Here || model.given.Has(settings.Here) || h.isChild
-	config.WasHere = resume.WasLocalOnly(model.last, config.Folder, mayHaveBeenHere) // before Protect changes the format
-	if config.Here || config.MembersOnly {
-		if err := config.Folder.Protect(); err != nil {
-			return draft{}, err
-		}
-	}
-	if model.Answers != "" {
-		if err := config.Folder.ProtectLentPredictions(); err != nil {
-			return draft{}, err
-		}
+	if err := h.protectFolder(&config, model); err != nil {
+		return draft{}, err
 	}
 	taken, err := h.followTeam(ctx, config, &model)
 	if err != nil {
@@ -94,9 +88,22 @@ func (h *Host) openDraft(ctx context.Context, config node.Config, model spec, pa
 		return d, err
 	}
 	d.HiddenTest.Takes, d.HiddenTest.Taken = taken.Takes, taken.Taken
-	h.note(&d, d.fewCentroidsNote(model.Groups)...)
-	h.showContest(d.HiddenTest, config.Here)
 	return d, nil
+}
+
+// protectFolder makes releases that would ignore these settings refuse the folder, and sets config.WasHere.
+func (h *Host) protectFolder(config *node.Config, model spec) error {
+	mayHaveBeenHere := config.Here || model.given.Has(settings.Here) || h.isChild
+	config.WasHere = resume.WasLocalOnly(model.last, config.Folder, mayHaveBeenHere) // before Protect changes the format
+	if config.Here || config.MembersOnly {
+		if err := config.Folder.Protect(); err != nil {
+			return err
+		}
+	}
+	if model.Answers != "" {
+		return config.Folder.ProtectLentPredictions()
+	}
+	return nil
 }
 
 // assemble completes a node's configuration. Every command that starts a node calls it. So does Preview, so that its

@@ -111,15 +111,18 @@ func (h *runner) replace(ctx context.Context, next *plan, sent string) error {
 	old := h.plan
 	joins := next.Change.Typed.Has(settings.Join)
 	next.Record = h.owner.record(next, next.config.Model.Card())
+	if !h.node.IsJoining() { // its links have worked, or "caucus leave" has ended them
+		old.config.Join = nil
+	}
+	if !joins && old.config.Join == nil {
+		next.Record.Joining = nil
+	}
 	commit, clean, err := next.Record.Stage(h.folder)
 	defer clean()
 	if err != nil {
 		return err
 	}
 	undoJoin := h.saveJoin(next.Record)
-	if h.node.JoinProblem() == nil { // the node is not trying to join a team, so forget its invitation links
-		old.config.Join = nil
-	}
 	if !joins {
 		next.config.Join = old.config.Join
 		next.config.AvoidsOldTeam = next.config.AvoidsOldTeam || old.config.AvoidsOldTeam
@@ -183,10 +186,23 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 		d.Record.Name = cmp.Or(typed.Name, h.node.Name())
 		d.Record.KeepsName = d.Record.KeepsName || typed.Name != "" || !c.MustLast // a student tries many models
 	}
-	if onlyReweights(d.Change) {
-		return h.reweightedPlan(d)
+	if h.plan.suffices(d) {
+		return h.reusePlan(ctx, d)
 	}
-	return h.makePlan(ctx, d)
+	return h.remakePlan(ctx, d)
+}
+
+// remakePlan is makePlan for a running node. It fails if one of that node's files has changed, even during training.
+func (h *runner) remakePlan(ctx context.Context, d resume.Decision) (*plan, error) {
+	digests := loader.DigestsOf(d.Settings)
+	if err := h.plan.loaded.digests.CheckUnchanged(digests); err != nil {
+		return nil, err
+	}
+	p, err := h.makePlan(ctx, d, digests)
+	if err != nil {
+		return nil, err
+	}
+	return p, h.plan.loaded.digests.CheckUnchanged(loader.DigestsOf(d.Settings))
 }
 
 // checkSet refuses what "caucus set" cannot do.

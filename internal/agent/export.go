@@ -43,6 +43,9 @@ func (h *Host) Export(ctx context.Context, c settings.Change, defaultName string
 		return nil, fmt.Errorf("%w. Choose one with --name", err)
 	}
 	d, err := h.openModelAndTest(ctx, draft{Config: config}, wanted, history{}, false)
+	if err == nil {
+		err = h.applyExportPolicy(ctx, &d, wanted)
+	}
 	if err := cmp.Or(err, d.NotLent); err != nil {
 		return nil, err
 	}

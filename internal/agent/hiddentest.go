@@ -49,12 +49,11 @@ func (h *Host) readHistory(folder *state.Folder, model spec) (past history, err 
 
 // openModelAndTest opens a node's model and, with --hand-out or --test, its hidden test. Set joins if the node is in a team
 // or about to join one. If the user must first confirm a change to the competition, the error is a
-// *hiddentest.ConfirmationError.
+// *hiddentest.ConfirmationError. The next step is applyExportPolicy.
 func (h *Host) openModelAndTest(ctx context.Context, d draft, model spec, past history, joins bool) (_ draft, err error) {
 	if model.NewContest && !model.HandOut && model.Test == "" {
 		return d, terminal.UsageError("a new competition needs a test set. %w", advice.AddTest)
 	}
-	d.MinRows = model.Groups
 	testSettings := hiddentest.Settings{HandOutTyped: model.given.HandOut, NewContest: model.NewContest, Dropped: slices.Concat(past.settings.Drop, model.Drop), HasLent: past.lent}
 	var dropped []string // the dropped columns, spelled as in the original table
 	var absent []string  // the names in --drop that it lacks
@@ -99,13 +98,13 @@ func (h *Host) openModelAndTest(ctx context.Context, d draft, model spec, past h
 	if err := h.restrict(&d, model); err != nil {
 		return d, err
 	}
-	if err := h.addRowIDs(&d, model); err != nil {
+	if err := checkID(&d, model); err != nil {
 		return d, err
 	}
 	if err := h.addTest(ctx, &d, model, past.state, testSettings); err != nil {
 		return d, err
 	}
-	err = h.applyExportPolicy(ctx, &d, model, past)
+	err = h.addExportPolicy(ctx, &d, model, past)
 	return d, err
 }
 
@@ -130,11 +129,14 @@ func (h *Host) addTest(ctx context.Context, d *draft, model spec, old hiddentest
 	return nil
 }
 
+var errHandOutHere = terminal.UsageError(
+	"a node cannot both hand out its table and keep all rows on this machine. %w", advice.HandOutOrHere)
+
 // openWhole checks that --hand-out fits the other flags, and reads the full table, before any test rows are split off.
 func (h *Host) openWhole(config node.Config, model spec) (*dataset.Dataset, error) {
 	switch {
 	case config.Here:
-		return nil, terminal.UsageError("a node cannot both hand out its table and keep all rows on this machine. %w", advice.HandOutOrHere)
+		return nil, errHandOutHere
 	case !model.HasTable():
 		return nil, terminal.UsageError("handing out needs a table of your own. %w", advice.NameHandOut)
 	case model.IsPretrained() && model.Test == "":
@@ -225,13 +227,21 @@ func openTest(ctx context.Context, c hiddentest.Config, model spec, own ml.Card)
 	default:
 		return nil, nil
 	}
-	if minRows := max(hiddentest.MinRows, model.Groups); err == nil && test.Len() < minRows {
-		err = fmt.Errorf("it has only %s, so the leaderboard would reveal their labels. It needs at least %d", ml.CountRows(test.Len()), minRows)
-	}
 	if err != nil {
 		return nil, fmt.Errorf("the test set cannot be used: %w", err)
 	}
-	return test, nil
+	return test, checkTestSize(test, model.Groups)
+}
+
+// checkTestSize refuses a test with too few rows for the value of --groups. test may be nil.
+func checkTestSize(test *hiddentest.Test, groups int) error {
+	minRows := max(hiddentest.MinRows, groups)
+	if test == nil || test.Len() >= minRows {
+		return nil
+	}
+	const text = "the test set cannot be used: it has only %s, so the leaderboard would reveal their labels. " +
+		"It needs at least %d"
+	return fmt.Errorf(text, ml.CountRows(test.Len()), minRows)
 }
 
 // showContest tells the owner of a hidden test which rows leave the machine.

@@ -248,7 +248,7 @@ func testNodeRestartsAfterCrashAtEachSettingsWrite(t *simulation.T) {
 		return err
 	}
 	teacher.serve("--data", teacher.write("a.csv", plants(1)), "--model", "bayes", "--hand-out")
-	old := teacher.handsOut()
+	old := regexp.MustCompile(`grower[ \d]*,`).ReplaceAllString(teacher.handsOut(), "") // --drop is saved first
 	teacher.Stop()
 	isWatching = true
 	teacher.serve("--data", teacher.write("b.csv", plants(500)), "--drop", "grower", "--hand-out", "--yes", "all")

@@ -5,7 +5,7 @@
 //	                        ├─> settings.Change ─> resume.Decide ─> makePlan ──> node.Start ──> the screen
 //	PATCH /settings ────────┘                                       trains the model
 //
-// serve.go selects the node, runner.go starts it, and change.go replaces it. Package loader opens its
+// serve.go selects the node, runner.go starts it, and change.go and reuse.go replace it. Package loader opens its
 // model, hiddentest.go opens its test, and assemble.go puts them together. policy.go decides which copy of
 // the model may leave. screen.go prints what happens meanwhile, and page.go converts settings for the web UI.
 // child.go runs a notebook's node, and demo.go runs "caucus up". service.go replaces the console with a log.

@@ -13,6 +13,8 @@ import (
 	"slices"
 
 	"caucus/internal/advice"
+	"caucus/internal/agent/loader"
+	"caucus/internal/settings"
 	"caucus/ml"
 	"caucus/ml/tablefile"
 	"caucus/node/input"
@@ -20,7 +22,19 @@ import (
 )
 
 // lentPredictions returns an answers file with the model's predictions for the notebook's rows, or for those of --answers.
+// It sets d.NotLent if that file has changed while the node ran.
 func (h *Host) lentPredictions(ctx context.Context, d *draft, wanted spec) ([]byte, error) {
+	if running := wanted.running; running != nil {
+		if running.config.LentFile != nil && running.config.MinRows == d.MinRows {
+			d.RowIDs = running.config.RowIDs
+			return running.config.LentFile, nil
+		}
+		now := loader.DigestsOf(wanted.Only(settings.Lend, settings.Answers))
+		if err := running.loaded.digests.CheckUnchanged(now); err != nil {
+			d.NotLent = fmt.Errorf("your predictions are not lent: %w", err)
+			return nil, nil
+		}
+	}
 	if d.parent.lentCount > 0 {
 		file, err := h.predictRows(ctx, d, d.parent.lentCount, parentID, d.parent.lentBatches(d.Model.Card()))
 		if err != nil {

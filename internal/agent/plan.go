@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"caucus/internal/advice"
+	"caucus/internal/agent/loader"
 	"caucus/internal/agent/resume"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
@@ -22,6 +23,17 @@ type plan struct {
 	printed  []string        // the messages printed while the plan was made
 	advice   []advice.Advice // the advice in them
 	warnings []string        // see draft.notes
+
+	loaded   loaded
+	isReused bool // loaded comes from the plan before this one
+}
+
+// loaded is the part of a plan that comes from files. It shares the model and the table with the plan's configuration.
+type loaded struct {
+	draft   draft
+	digests loader.Digests
+	printed []string
+	advice  []advice.Advice
 }
 
 func (p *plan) hasFlowers() bool { return p.Settings.HasFlowers() && p.config.HiddenTest.Taken == nil }
@@ -46,51 +58,50 @@ func (h *runner) configOf(d resume.Decision) (node.Config, error) {
 	return config, err
 }
 
-// makePlan loads or trains the model, and prepares the node's configuration.
-func (h *runner) makePlan(ctx context.Context, d resume.Decision) (*plan, error) {
+// newPlan returns an empty plan, and a copy of the Host that also records its messages there, for the web UI.
+func (h *runner) newPlan(d resume.Decision) (*plan, *Host) {
 	p := &plan{Decision: d, printed: []string{}}
-	recording := *h.Host // a copy of the Host that also records its messages for the web UI
+	recording := *h.Host
 	recording.Terminal = h.Terminal.With(terminal.Listener{
 		Progress: h.setProgress,
 		Printed:  func(text string) { p.printed = append(p.printed, h.files.StripDir(strings.TrimPrefix(text, "Note: "))) },
 		Advised:  func(contained []advice.Advice) { p.advice = append(p.advice, contained...) },
 	})
 	recording.Terminal.Notes(d.Notes)
+	return p, &recording
+}
+
+// makePlan loads or trains the model, and prepares the node's configuration. digests are those of its files.
+func (h *runner) makePlan(ctx context.Context, d resume.Decision, digests loader.Digests) (*plan, error) {
+	p, out := h.newPlan(d)
+	aboutSettings := len(p.printed)
 	config, err := h.configOf(d)
 	if err != nil {
 		return nil, err
 	}
 	wanted := specOf(d)
 	wanted.last = d.Last
-	own, err := recording.openDraft(ctx, config, wanted, h.parent)
+	own, err := out.openDraft(ctx, config, wanted, h.parent)
 	if err != nil {
 		return nil, err
 	}
-	p.config = h.assemble(own, d.Settings)
+	p.loaded = loaded{draft: own, digests: digests, printed: p.printed[aboutSettings:], advice: p.advice}
+	return p, h.finishPlan(ctx, p, out, own, wanted)
+}
+
+// finishPlan derives what teammates get from a loaded model. out is the Host from newPlan.
+func (h *runner) finishPlan(ctx context.Context, p *plan, out *Host, own draft, wanted spec) error {
+	if err := out.applyExportPolicy(ctx, &own, wanted); err != nil {
+		return err
+	}
+	out.note(&own, own.fewCentroidsNote(wanted.Groups)...)
+	out.showContest(own.HiddenTest, own.Here)
+	p.config = h.assemble(own, p.Settings)
 	p.config.HiddenTest.Gate = hiddentest.NewGate()
 	if own.Table != nil {
 		p.label = own.Table.AnswerName
 	}
 	p.warnings = own.notes
-	h.owner.complete(p, &recording)
-	return p, nil
-}
-
-// onlyReweights reports whether a change leaves the model, and all that teammates get, as they are.
-func onlyReweights(c settings.Change) bool {
-	others := c.Typed.Without(settings.KeysWith(settings.Weighting)...)
-	return c.FrontEnd == settings.API && !c.Typed.IsEmpty() && others.IsEmpty()
-}
-
-// reweightedPlan returns the running plan with another weighting. It reads no table, and trains nothing.
-func (h *runner) reweightedPlan(d resume.Decision) (*plan, error) {
-	config, err := h.configOf(d)
-	p := *h.plan
-	p.Decision = d
-	p.config.Admin = false
-	p.config.For = config.For
-	p.config.LabelsFrom = config.LabelsFrom
-	p.config.Trust = config.Trust
-	p.config.Weights = config.Weights
-	return &p, err
+	h.owner.complete(p, out)
+	return nil
 }

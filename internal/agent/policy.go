@@ -12,19 +12,27 @@ import (
 	"caucus/node/model/lent"
 )
 
-// applyExportPolicy sets d.Policy, and makes the copy that the settings ask for (d.LentFile). Every copy of the user's
-// model is made here, for the terminal, the web UI and notebooks alike. If the policy refuses it, d.NotLent says why.
-// The error is a *hiddentest.ConfirmationError if the node must not start before the user has answered.
-func (h *Host) applyExportPolicy(ctx context.Context, d *draft, wanted spec, past history) (err error) {
-	request := h.exportRequest(d, wanted, past)
-	if d.Policy, err = export.NewPolicy(ctx, request); err != nil {
+// addExportPolicy sets d.Policy. The error is a *hiddentest.ConfirmationError if the node must not start before the
+// user has answered.
+func (h *Host) addExportPolicy(ctx context.Context, d *draft, wanted spec, past history) (err error) {
+	d.request = h.exportRequest(d, wanted, past)
+	d.Policy, err = export.NewPolicy(ctx, d.request)
+	d.HiddenTest.State = d.request.Test.State
+	return err
+}
+
+// applyExportPolicy makes the copy that the settings ask for (d.LentFile), and the row ids that go with it. Every copy
+// of the user's model is made here, for the terminal, the web UI and notebooks alike. If d.Policy refuses it, d.NotLent
+// says why.
+func (h *Host) applyExportPolicy(ctx context.Context, d *draft, wanted spec) error {
+	d.MinRows = wanted.Groups
+	if err := h.addRowIDs(d, wanted); err != nil {
 		return err
 	}
-	d.HiddenTest.State = request.Test.State
 	if err := h.makeCopy(ctx, d, wanted); err != nil || d.LentFile == nil {
 		return err
 	}
-	h.note(d, request.ColumnWarnings(wanted.Groups)...)
+	h.note(d, d.request.ColumnWarnings(wanted.Groups)...)
 	h.note(d, d.Policy.Warnings()...)
 	return nil
 }
@@ -93,11 +101,16 @@ func exportNode(l *settings.Last) export.Node {
 
 // makeCopy sets d.LentFile to the model or its predictions, if d.Policy allows that.
 func (h *Host) makeCopy(ctx context.Context, d *draft, wanted spec) (err error) {
+	running := wanted.running
+	lendsModel := wanted.Answers == "" && d.parent.lentCount == 0
 	switch {
 	case !wanted.Lend && wanted.Answers != "":
 		d.NotLent = fmt.Errorf("your predictions for %s are not lent. %w", filepath.Base(wanted.Answers), advice.Lend)
 	case !wanted.Lend:
-	case wanted.Answers == "" && d.parent.lentCount == 0:
+	case lendsModel && running != nil:
+		d.LentFile = running.config.LentFile
+		d.NotLent = running.config.NotLent
+	case lendsModel:
 		d.LentFile, d.NotLent = d.copyModel(ctx, wanted.ModelFile)
 	default:
 		d.NotLent = cmp.Or(export.CheckGuessing(d.Switches, wanted.AllowGuessing), d.Policy.CheckPredictions())

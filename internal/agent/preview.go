@@ -58,6 +58,9 @@ func (h *Host) Preview(ctx context.Context, c settings.Change) (sheet api.Sheet,
 	wanted.isPreview = true
 	wanted.Yes = settings.YesToAll // report the most that could leave
 	own, err := h.openModelAndTest(ctx, draft{Config: config}, wanted, past, false)
+	if err == nil {
+		err = h.applyExportPolicy(ctx, &own, wanted)
+	}
 	if err != nil {
 		return sheet, err
 	}

@@ -15,8 +15,8 @@ import (
 const idNeedsConsent = "rows are not matched by id, because of your privacy settings: whoever guesses an id could read " +
 	"your prediction for it. To match them anyway, add --allow-guessing"
 
-// addRowIDs checks the setting --id, and sets d.RowIDs if it applies. The model and the table of d must be open.
-func (h *Host) addRowIDs(d *draft, wanted spec) error {
+// checkID checks the setting --id. The model and the table of d must be open.
+func checkID(d *draft, wanted spec) error {
 	column, card := wanted.ID, d.Model.Card()
 	switch {
 	case column == "":
@@ -31,11 +31,21 @@ func (h *Host) addRowIDs(d *draft, wanted spec) error {
 	if ml.IsBuiltIn(d.Model) && card.Find(column) >= 0 {
 		return fmt.Errorf("the model uses %s as a feature, so it cannot be the id. Retrain the model without it (--ignore), or omit --id", column)
 	}
+	return nil
+}
+
+// addRowIDs sets d.RowIDs if --id applies.
+func (h *Host) addRowIDs(d *draft, wanted spec) error {
+	column := wanted.ID
+	if column == "" {
+		return nil
+	}
 	if export.CheckGuessing(d.Switches, wanted.AllowGuessing) != nil {
 		h.note(d, idNeedsConsent)
 		return nil
 	}
 	if d.Table != nil && d.parent.ids != nil {
+		d.Table = new(*d.Table) // the running node may use the same table
 		note, err := d.Table.SetIDs(column, table.Pick(d.parent.ids, d.Table.InFile))
 		if err != nil {
 			return err

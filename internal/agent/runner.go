@@ -10,6 +10,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/state"
+	"caucus/internal/agent/loader"
 	"caucus/internal/agent/resume"
 	"caucus/internal/settings"
 	"caucus/ml"
@@ -59,12 +60,14 @@ func (h *Host) newRunner(folder *state.Folder, command settings.Change) *runner 
 // run runs a node until ctx ends.
 func (h *runner) run(ctx context.Context, d resume.Decision) error {
 	defer h.close()
-	undo := h.saveJoin(d.Record)
+	undoRestrictions := d.Record.SaveRestrictions(h.folder)
+	undoJoin := h.saveJoin(d.Record)
 	err := h.startFirst(ctx, d)
-	if ctx.Err() != nil { // an interrupted join stays pending
+	if ctx.Err() != nil { // after an interruption, the restrictions stay, and a join stays pending
 		return err
 	} else if err != nil {
-		undo()
+		undoRestrictions()
+		undoJoin()
 		return err
 	}
 	if err := h.owner.announce(ctx); err != nil {
@@ -82,7 +85,7 @@ func (h *runner) startFirst(ctx context.Context, d resume.Decision) error {
 	if err != nil {
 		return err
 	}
-	first, err := h.makePlan(ctx, d)
+	first, err := h.makePlan(ctx, d, loader.DigestsOf(d.Settings))
 	if err == nil && h.port == nil {
 		h.port, err = node.OpenPort(config)
 	}
@@ -117,7 +120,7 @@ func (h *runner) commit(p *plan, saveSettings func() error) (err error) {
 	test := p.config.HiddenTest
 	// A notebook's model concerns an earlier competition only if a copy of it could reveal hidden rows.
 	isAside := h.isChild && p.config.LentFile == nil
-	if test.State.IsEmpty() || isAside || onlyReweights(p.Change) {
+	if test.State.IsEmpty() || isAside || p.isReused {
 		err = saveSettings()
 	} else {
 		err = test.State.Commit(h.folder, settings.Written(h.folder), saveSettings)

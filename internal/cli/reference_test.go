@@ -178,8 +178,23 @@ That exception holds if a "PATCH /settings", or a "serve" without a terminal, re
 
 Rerunning an old command states its values again, and so undoes a later "caucus set". A note says if that relaxes a restriction. If it turns --lend back on, you get only the usual lending note. A plain "caucus serve" keeps everything.
 
+A start saves what it tightens before it contacts anybody, so Ctrl-C or a crash loses neither a stricter setting nor "--lend=false". A start that ends with an error saves nothing.
+
 An invitation never replaces your --person. Nor does its "--groups 0" replace your 20: that would send no centroids, but list categories of only 5 rows.
 If a new table lacks the column of --person, no centroids or categories leave until you name another column, or clear it.
+
+### Changing a running node
+
+"caucus set", "node.set" and the web UI never publish an edit of a file that the node has read.
+
+| Change | Files |
+| --- | --- |
+| --here, --members-only, --groups, --name, "--lend=false", the weighting | The node keeps its model and table, even if the file is edited or gone |
+| Any other, and "--here=false" with --test | It reads its files again. If one has changed or moved, or is a pipe, it refuses, and asks for a restart |
+| An upload, or the newest table that a teammate hands out | It reads that new data |
+
+Lent predictions are made again after a change of --groups. If the file of --answers has changed, they are withdrawn until a restart.
+A folder is compared by the names, sizes and times of its files. If a CSV file lists images, only edits of that list are noticed.
 
 ## Formats
 

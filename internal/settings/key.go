@@ -45,6 +45,10 @@ const (
 	Here          Key = "here"
 	MembersOnly   Key = "members-only"
 	Config        Key = "config"
+
+	LLMKeyFile       Key = "llm-key-file"
+	TokenFile        Key = "token-file"
+	MetricsTokenFile Key = "metrics-token-file"
 )
 
 // A Trait is a property of a setting.

@@ -47,7 +47,7 @@ type Teammate struct {
 
 // ReadAll returns the nodes in root that "caucus serve" has started, the newest first.
 func ReadAll(root string) []*Last {
-	nodes := slices.DeleteFunc(readFolders(root), func(l *Last) bool { return !l.WasServed() })
+	nodes := slices.DeleteFunc(ReadFolders(root), func(l *Last) bool { return !l.WasServed() })
 	// Release 0.3.0 did not save Script.Lines. For such a node, assume that a script started it if an unnamed node of the
 	// same team is saved on this machine too.
 	for _, l := range nodes {
@@ -60,8 +60,8 @@ func ReadAll(root string) []*Last {
 	return nodes
 }
 
-// readFolders returns all nodes in root, including those of notebooks.
-func readFolders(root string) (nodes []*Last) {
+// ReadFolders returns all nodes in root, including those of notebooks.
+func ReadFolders(root string) (nodes []*Last) {
 	folders, _ := os.ReadDir(root) // root does not exist before the first start
 	for _, f := range folders {
 		nodes = append(nodes, ReadLast(filepath.Join(root, f.Name())))
@@ -72,16 +72,19 @@ func readFolders(root string) (nodes []*Last) {
 var unnamedFolder = regexp.MustCompile(`^node(-\d+)?$`)
 
 // ReadLast reads a state directory, which may be empty or in use by a running node. While a join is pending, the settings
-// are those that came with it.
+// are those that came with it. They include the restrictions of a start that was interrupted.
 func ReadLast(folder string) *Last {
+	file := joiningFile
 	var f found
 	if readJSON(folder, joiningFile, &f) != nil || f.Pending == "" {
-		return ReadBeforeJoin(folder)
+		file = foundFile
 	}
-	return read(folder, joiningFile)
+	l := read(folder, file)
+	l.Effective = l.Effective.Merge(l.restrictedBy(readUnfinished(folder)))
+	return l
 }
 
-// ReadBeforeJoin is like ReadLast, but ignores a pending join.
+// ReadBeforeJoin is like ReadLast, but ignores a pending join and an interrupted start.
 func ReadBeforeJoin(folder string) *Last { return read(folder, foundFile) }
 
 func read(folder, file string) *Last {
@@ -101,11 +104,7 @@ func read(folder, file string) *Last {
 // beside a link may be the owner's as well as the inviter's.
 func (l *Last) WithoutJoin() *Last {
 	before := ReadBeforeJoin(l.Path)
-	pending := l.Saved()
-	before.Effective = before.Effective.Merge(before.Effective.tighteningBy(pending))
-	if !pending.Lend {
-		before.Effective = before.Effective.Merge(pending.Only(Lend))
-	}
+	before.Effective = before.Effective.Merge(before.restrictedBy(l.Saved()))
 	return before
 }
 
@@ -130,7 +129,7 @@ func (l *Last) RestrictionsByName(root, name string) Settings {
 		return Settings{}
 	}
 	found := ReadLast(filepath.Join(root, name)).Effective.Restrictions()
-	for _, other := range readFolders(root) {
+	for _, other := range ReadFolders(root) {
 		if other.Name == name && other.Folder != l.Folder {
 			found = found.tightened(other.Effective)
 		}

@@ -92,12 +92,13 @@ func IsSameFile(pathA, pathB string) bool {
 	case !a.Mode().IsRegular() || !b.Mode().IsRegular() || a.Size() != b.Size():
 		return false
 	}
-	sumA, errA := checksum(pathA)
-	sumB, errB := checksum(pathB)
+	sumA, errA := Checksum(pathA)
+	sumB, errB := Checksum(pathB)
 	return errA == nil && errB == nil && sumA == sumB
 }
 
-func checksum(path string) (string, error) {
+// Checksum returns the SHA-256 hash of a file, as raw bytes.
+func Checksum(path string) (string, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return "", err

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/cluster/state"
 	"caucus/internal/settings"
 )
 
@@ -95,6 +96,27 @@ func (o *owner) randomChange(t *testing.T, random *rand.Rand, from settings.Fron
 	return c
 }
 
+// interruptStart begins a start that never saves its settings, and applies it to o. It only tightens.
+func (o *owner) interruptStart(t *testing.T, random *rand.Rand, folder *state.Folder, from settings.FrontEnd) string {
+	line := pick(random, "here|here=false", "members-only|members-only=false", "groups=0|groups=20")
+	line += pick(random, "person=case", "tunnel=x")
+	stricter := command(t, line).Typed
+	c := command(t, line+pick(random, "drop=+d|drop="))
+	c.FrontEnd = from
+	record := settings.ReadLast(folder.Path("")).Record
+	record.Stored = settings.Apply(record.Stored, c).Stored
+	undo := record.SaveRestrictions(folder)
+	if random.IntN(3) == 0 {
+		undo()
+		return "\nfailed:" + c.Typed.Flags()
+	}
+	if len(c.Typed.Drop) > 0 {
+		stricter = stricter.Merge(c.Typed.Only(settings.Drop))
+	}
+	o.accept(stricter)
+	return "\ninterrupted:" + c.Typed.Flags()
+}
+
 func TestOnlyTheOwnerLiftsARestriction(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(50) {
@@ -109,6 +131,10 @@ func TestOnlyTheOwnerLiftsARestriction(t *testing.T) {
 			if from != settings.API { // a new process
 				record = settings.ReadLast(folder.Path("")).Record
 				isShared = from == settings.Notebook
+			}
+			if from != settings.API && random.IntN(3) == 0 {
+				history += want.interruptStart(t, random, folder, from)
+				record = settings.ReadLast(folder.Path("")).Record
 			}
 			c := want.randomChange(t, random, from, isShared)
 			history += fmt.Sprintf("\nfront end %d:%s", from, c.Typed.Flags())

@@ -144,6 +144,7 @@ func (f found) json() []byte {
 
 // finish completes a save by moving the settings from foundFile to lastFile. If that fails, they are read from foundFile.
 func (f found) finish(folder *state.Folder) error {
+	writeUnfinished(folder, Settings{})
 	if len(f.Joining) > 0 {
 		return nil
 	}

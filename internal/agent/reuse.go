@@ -1,0 +1,80 @@
+package agent
+
+import (
+	"context"
+	"slices"
+
+	"caucus/internal/agent/resume"
+	"caucus/internal/settings"
+	"caucus/node"
+)
+
+// Some changes need no file, and keep the running model. So they bring no new data, and work even if the table is gone.
+
+// onlyReweights reports whether a change leaves the model, and all that teammates get, as they are.
+func onlyReweights(c settings.Change) bool {
+	others := c.Typed.Without(settings.KeysWith(settings.Weighting)...)
+	return !c.Typed.IsEmpty() && others.IsEmpty()
+}
+
+// suffices reports whether the running plan has all the data that a change needs.
+func (p *plan) suffices(d resume.Decision) bool {
+	others := d.Change.Typed.Without(settings.KeysWith(settings.Weighting)...)
+	others = others.Without(settings.Here, settings.MembersOnly, settings.Groups, settings.Name)
+	if !others.Lend {
+		others = others.Without(settings.Lend)
+	}
+	// Once teammates get the rows of a test, these must be checked against the table and earlier tests.
+	sharesTest := d.Settings.Test != "" && p.Settings.Here && !d.Settings.Here
+	return !d.Change.Typed.IsEmpty() && others.IsEmpty() && !sharesTest
+}
+
+// reweighted returns a running configuration with the weighting of another.
+func reweighted(c, other node.Config) node.Config {
+	c.Admin = false // it has founded its team already
+	c.For = other.For
+	c.LabelsFrom = other.LabelsFrom
+	c.Trust = other.Trust
+	c.Weights = other.Weights
+	return c
+}
+
+// reusePlan makes a plan from the model and the table of the running one.
+func (h *runner) reusePlan(ctx context.Context, d resume.Decision) (*plan, error) {
+	config, err := h.configOf(d)
+	if err != nil {
+		return nil, err
+	}
+	if onlyReweights(d.Change) {
+		p := *h.plan
+		p.Decision = d
+		p.config = reweighted(p.config, config)
+		p.isReused = true
+		return &p, nil
+	}
+	p, out := h.newPlan(d)
+	p.isReused = true
+	p.loaded = h.plan.loaded
+	p.printed = append(p.printed, p.loaded.printed...)
+	p.advice = append(p.advice, p.loaded.advice...)
+
+	own := p.loaded.draft
+	own.Config = reweighted(own.Config, config)
+	own.Switches = config.Switches
+	own.AvoidsOldTeam = config.AvoidsOldTeam
+	own.HiddenTest.Edits = ""
+	own.notes = slices.Clone(own.notes)
+	wanted := specOf(d)
+	wanted.last = d.Last
+	wanted.running = h.plan
+	if own.Here && wanted.HandOut {
+		return nil, errHandOutHere
+	}
+	if err := checkTestSize(own.HiddenTest.Test, wanted.Groups); err != nil {
+		return nil, err
+	}
+	if err := h.protectFolder(&own.Config, wanted); err != nil {
+		return nil, err
+	}
+	return p, h.finishPlan(ctx, p, out, own, wanted)
+}
