@@ -32,6 +32,8 @@ type notebook struct {
 	folderName string
 	leftBehind []string // see childStarted
 	hasStarted bool     // the parent has got childStarted
+
+	othersDrop []string // the columns that the user's other nodes drop; only for the first start of a new node
 }
 
 // childStarted is the line of JSON that tells the parent process that the node has started.
@@ -91,6 +93,11 @@ func (h *Host) serveChild(ctx context.Context, c Command, given node.Config) err
 	n.parent.person = c.Change.Typed.Person
 	last := resume.CancelJoin(folder, settings.ReadLast(folder.Path("")), c.Change)
 	c.Change.Related = []settings.Settings{last.RestrictionsByName(given.StateRoot, given.Name)}
+	if hasRun := last.Port != ""; !hasRun {
+		for _, other := range settings.ReadFolders(given.StateRoot) {
+			n.othersDrop = append(n.othersDrop, other.Effective.Drop...)
+		}
+	}
 	if isSecond := given.Name != "" && folder.Name() != given.Name; isSecond && len(given.Join) == 0 {
 		const text = "%s still runs in another kernel or terminal, so this is another node, %s. " +
 			"To keep your team, stop the first one, and share again"
@@ -165,12 +172,28 @@ func (n *notebook) complete(p *plan, out *Host) {
 		const text = "%s is no longer dropped, so others can see data about it. A new drop list replaces the saved one"
 		p.warnings = append(p.warnings, fmt.Sprintf(text, strings.Join(columns, ", ")))
 	}
+	if !n.hasStarted {
+		p.warnings = append(p.warnings, n.droppedByOthersNote(p)...)
+	}
 	if n.parent.rows == nil || n.hasStarted { // at the start, a parent that sends rows says that itself
 		out.showWhatLeaves(p.config)
 	}
 	if n.parent.rows != nil {
 		p.printed = append(p.printed, p.warnings...)
 	}
+}
+
+// droppedByOthersNote warns of the features that another node of the user drops, as resume.WarnOfUndropped does.
+func (n *notebook) droppedByOthersNote(p *plan) []string {
+	others := settings.Settings{Drop: n.othersDrop}
+	columns := resume.Undropped(others, p.Settings, p.config.Model.Card())
+	if len(columns) == 0 {
+		return nil
+	}
+	list, _ := json.Marshal(slices.Concat(p.Settings.Drop, columns)) // cannot fail for strings
+	const text = "another node of yours drops %s. This one does not, so others can see data about it. " +
+		"To drop it: node.set(drop=%s)"
+	return []string{fmt.Sprintf(text, strings.Join(columns, ", "), list)}
 }
 
 // firstName returns the name that teammates see. A generated one has the current model type.
@@ -204,7 +227,8 @@ func (n *notebook) save(p *plan) {
 	write := p.Record.Write
 	old := settings.ReadBeforeJoin(p.Last.Path)
 	flags := p.Record.Saved().Flags()
-	if old.Saved().Flags() == flags && (flags == "" || old.Name == p.Record.Name) {
+	isSame := old.Saved().Flags() == flags && p.Last.Saved().Flags() == flags // those differ after an interrupted start
+	if isSame && (flags == "" || old.Name == p.Record.Name) {
 		write = p.Record.WriteJoin
 	}
 	if err := write(n.folder); err != nil {

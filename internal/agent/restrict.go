@@ -3,9 +3,11 @@ package agent
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"caucus/internal/advice"
 	"caucus/internal/phrase"
+	"caucus/internal/settings"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/rowmatch"
@@ -24,10 +26,8 @@ func (h *Host) restrict(d *draft, wanted spec) error {
 		const text = "your table has no column %s to drop. If it has another name here, drop that too"
 		h.note(d, fmt.Sprintf(text, phrase.Names(d.Table.NotDropped)))
 	}
-	isArray := d.parent.rows != nil && card.Find("feature0") >= 0
-	if isArray && slices.ContainsFunc(wanted.Drop, func(name string) bool { return card.Find(name) < 0 }) {
-		const text = "X has no column names, so %s may be among the features that teammates see. Name them with columns="
-		h.note(d, fmt.Sprintf(text, phrase.Names(wanted.Drop)))
+	if err := h.checkDropWithoutTable(d, wanted); err != nil {
+		return err
 	}
 	h.addParentTable(d, wanted.Drop)
 	switch {
@@ -52,6 +52,44 @@ func (h *Host) restrict(d *draft, wanted spec) error {
 		h.Terminal.Advised([]advice.Advice{advice.ChoosePerson})
 	}
 	return nil
+}
+
+// checkDropWithoutTable compares --drop with the model's features, if there is no file to check it. A name that is no
+// feature may be meant for labelled rows. So it is an error only if a running node is given a likely typo.
+func (h *Host) checkDropWithoutTable(d *draft, wanted spec) error {
+	card := d.Model.Card()
+	absent := absentFeatures(card, wanted.Settings)
+	if d.Table != nil || len(absent) == 0 {
+		return nil
+	}
+	if d.parent.rows != nil && card.Find("feature0") >= 0 {
+		const text = "X has no column names, so %s may be among the features that teammates see. Name them with columns="
+		h.note(d, fmt.Sprintf(text, phrase.Names(wanted.Drop)))
+		return nil
+	}
+	kept := slices.DeleteFunc(ml.Names(card.Columns), wanted.Drops)
+	for _, name := range absent {
+		isNew := wanted.given.Source(settings.Drop) == settings.FromSet && !slices.Contains(wanted.Optional, name)
+		if like := phrase.Similar(name, kept); like != "" && isNew {
+			return fmt.Errorf("the model has no feature %q to drop: did you mean %q?", name, like)
+		}
+	}
+	if h.isChild {
+		const text = "the model has no feature %s to drop. If it has another name here, drop that too"
+		h.note(d, fmt.Sprintf(text, phrase.Names(absent)))
+	}
+	return nil
+}
+
+// absentFeatures returns the names in --drop that mean neither a feature, nor the person or the id.
+func absentFeatures(card ml.Card, s settings.Settings) []string {
+	known := []string{s.Person, s.ID}
+	for _, feature := range privacy.DroppedFeatures(card.Columns, s.Drop, nil) {
+		known = append(known, strings.Split(feature, ",")...) // the flag splits a name at its commas
+	}
+	return slices.DeleteFunc(slices.Clone(s.Drop), func(name string) bool {
+		return ml.FindName(known, name) >= 0 || privacy.DroppedFeatures(card.Columns, []string{name}, nil) != nil
+	})
 }
 
 // personFeatureNote warns if a trained model takes the person column as a feature. The column is not dropped

@@ -116,7 +116,8 @@ func CheckGuessing(s privacy.Switches, isAllowed bool) error {
 func (r *Request) ColumnWarnings(minRows int) (warnings []string) {
 	dropped := r.Model.DroppedFeatures(r.Drop)
 	shared := r.Model.sharedColumns(dropped, minRows)
-	if r.Model.Table == nil && len(r.Drop) > 0 && dropped == nil { // with a table, a typo is an error
+	isUnchecked := r.Model.Table == nil && r.Model.Rows == nil // loading a table or a notebook's rows reports a typo
+	if isUnchecked && len(r.Drop) > 0 && dropped == nil {
 		const text = "the model has no feature %s to drop. What you lend or export has: %s"
 		warnings = append(warnings, fmt.Sprintf(text, phrase.Names(r.Drop), phrase.Names(shared)))
 	}

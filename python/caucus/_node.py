@@ -166,6 +166,7 @@ class Node(contextlib.AbstractContextManager):
             `here`, `members_only`, `groups`, `drop`, `person`, `weights`, `trust`, `for_` and `labels_from` are
             saved for the next `share` with the same `name` argument. A new `name` and `lend=False` last until then.
             A list or dict replaces the earlier one, and an empty one clears it.
+            A name in `drop` that is no feature gives a warning, or an error if it looks like a misspelled one.
 
         Returns
         -------

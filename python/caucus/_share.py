@@ -105,7 +105,8 @@ def share(
         Pass it in every call: a saved or invited name is looked up only among the model's features. If it is not there,
         `share` warns, shares no centroids or categories, and cannot keep a person in one fold.
     **settings
-        `drop` is a list of private columns. `groups` is the minimum number of rows per centroid, by default 5.
+        `drop` is a list of private columns; a name that is no feature gives a warning.
+        `groups` is the minimum number of rows per centroid, by default 5.
         Other flags of `caucus serve` work too, as in `public_url="https://..."`. Python keywords end in an underscore:
         `for_` is "me" or "anyone", as in `Classifier`; `as_` is "labels" (classification) or "number" (regression).
         With `here` or `members_only`, `id` and lent predictions need `allow_guessing=True`.

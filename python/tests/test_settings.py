@@ -147,3 +147,43 @@ def test_a_kept_drop_cannot_find_its_column_in_an_array(share: Share) -> None:
     share(LINEAR, X, y, name="a", drop=["c"])
     with pytest.warns(UserWarning, match="X has no column names, so c may be"):
         share(LogisticRegression().fit(X.values, y), X.values, y, name="a")
+
+
+def test_set_refuses_a_misspelled_drop(share: Share) -> None:
+    table = X.assign(illness=X.c > 0)
+    node = share(lambda rows: rows.a > 0, table, y, name="a")
+    with pytest.raises(RuntimeError, match='"ilness".*did you mean "illness"'):
+        node.set(drop="ilness")
+    assert has(node, drop=[])
+
+
+def test_set_warns_of_a_drop_that_is_no_feature(share: Share) -> None:
+    node = share(LINEAR, X, y, name="a")
+    with pytest.warns(UserWarning, match="no feature phone to drop"):
+        node.set(drop="phone")
+    assert has(node, drop=["phone"])
+
+
+@pytest.mark.parametrize("target", [y, None], ids=["with y", "without y"])
+def test_share_warns_of_a_misspelled_drop(share: Share, target: Any) -> None:
+    table = X.assign(illness=X.c > 0)
+    with pytest.warns(UserWarning, match="no feature ilness to drop") as warned:
+        share(lambda rows: rows.a > 0, table, target, labels=["False", "True"], drop="ilness", lend=table[:20])
+    assert sum("no feature" in str(warning.message) for warning in warned) == 1
+
+
+@pytest.mark.parametrize("drop", ["C", "town", "x,y", "case"], ids=["case", "one-hot", "comma", "person"])
+def test_a_drop_that_applies_is_not_called_missing(share: Share, drop: str, recwarn: pytest.WarningsRecorder) -> None:
+    table = X.assign(**{"town_Oslo": X.a > 1, "town_Rome": X.a < -1, "x,y": X.b * 2})
+    model = LogisticRegression().fit(table, y)
+    share(model, table.assign(case=numpy.arange(100).repeat(6)), y, person="case", drop=drop)
+    assert [warning for warning in recwarn if "no feature" in str(warning.message)] == []
+
+
+def test_a_new_node_warns_once_of_what_another_drops(share: Share, recwarn: pytest.WarningsRecorder) -> None:
+    share(LINEAR, X, y, drop="c").close()
+    with pytest.warns(UserWarning, match=r'another node of yours drops c.*node.set\(drop=\["c"\]\)'):
+        share(TREE, X, y).close()
+    recwarn.clear()
+    share(TREE, X, y)
+    assert [warning for warning in recwarn if "another node" in str(warning.message)] == []
