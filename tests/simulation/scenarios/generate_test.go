@@ -146,6 +146,10 @@ func (w *writer) changeModel(who string) {
 }
 
 func (w *writer) changeSwitch(who string) {
+	if w.chance(0.2) {
+		w.step(who, "tightens")
+		return
+	}
 	w.change(who, w.pick("here", "members-only", "lend", "drop")+w.onOrOff(), w.maybe(0.1, "labels-from="+w.pick("me", "members")))
 }
 
@@ -156,6 +160,9 @@ func (w *writer) edit(who string) {
 func (w *writer) changeTable(who string) {
 	if w.chance(0.5) {
 		w.edit(who)
+		if w.chance(0.3) {
+			w.changeSwitch(who)
+		}
 		w.step(who, "types")
 		return
 	}

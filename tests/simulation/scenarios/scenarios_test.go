@@ -25,3 +25,14 @@ func TestRenamingKeepsStudentsAndScores(t *testing.T) {
 		all calm
 	`)
 }
+
+func TestTighteningPublishesNoEdit(t *testing.T) {
+	play(t, `
+		ana types data=own model=tree
+		bo types data=own join=ana model=tree
+		ana edits add
+		ana tightens
+		ana clicks model=linear
+		all calm
+	`)
+}

@@ -31,6 +31,16 @@ func (s settings) deleteAll(names []string) {
 	}
 }
 
+// needFiles reports whether a running node reads its files for a change to these settings.
+func (s settings) needFiles() bool {
+	others := maps.Clone(s)
+	others.deleteAll([]string{"here", "members-only"})
+	if !others.isOn("lend") {
+		delete(others, "lend")
+	}
+	return len(s) == 0 || len(others) > 0
+}
+
 func (p *person) hasTable() bool { return p.settings["label"] == "result" }
 
 // nowhere is a link at which no node answers.
@@ -128,7 +138,7 @@ func (s *scenario) typeCommand(p *person, words []string) {
 		if asked["data"] != "" && asked["drop"] == "" && p.settings.isOn("drop") && p.unsure == nil {
 			asked["drop"] = "true" // dropped columns stay dropped in another table
 		}
-		s.confirm(p, asked, mustWork)
+		s.confirm(p, asked, mustWork, true)
 		if p.isFull { // the terminal warns that the settings were not saved
 			p.doubt(asked)
 		}
@@ -172,6 +182,9 @@ func (s *scenario) click(p *person, words []string) {
 	asked, saysYes := s.wish(p, words)
 	asked.deleteAll([]string{"labels-from", "answers", "id", "allow-guessing"}) // the web UI does not have them
 	body, request, mustWork := s.pageBody(p, asked), "PATCH /settings", s.mustWork(p, asked, saysYes)
+	if hasNewFile := p.isEdited || p.hasNewMail; hasNewFile && asked.needFiles() {
+		mustWork = false
+	}
 	_, err := laptop.Call[api.Setup](p.Laptop, request, body)
 	for tries := 0; statusOf(err) == http.StatusConflict && saysYes && tries < 3; tries++ {
 		s.note("says yes to: %v", err)
@@ -181,7 +194,7 @@ func (s *scenario) click(p *person, words []string) {
 	}
 	switch {
 	case err == nil:
-		s.confirm(p, asked, mustWork)
+		s.confirm(p, asked, mustWork, asked.needFiles())
 	case !p.Runs() && errors.Is(p.Err(), laptop.ErrKilled):
 		s.wasKilled(p, asked)
 	case !p.Runs():
@@ -252,7 +265,7 @@ func (s *scenario) settingsOf(p *person) (settings, bool) {
 }
 
 // confirm takes the settings of a node that has started. They must be those that were asked for, and else the old ones.
-func (s *scenario) confirm(p *person, asked settings, mustWork bool) {
+func (s *scenario) confirm(p *person, asked settings, mustWork, hasReadFiles bool) {
 	now, ok := s.settingsOf(p)
 	if !ok {
 		s.wasKilled(p, asked)
@@ -273,13 +286,11 @@ func (s *scenario) confirm(p *person, asked settings, mustWork bool) {
 		}
 	}
 	s.checkSent(p, p.settings, now)
-	if p.settings, p.isEdited, p.read = now, false, nil; !p.isFull {
+	if p.settings = now; !p.isFull {
 		p.unsure = nil
 	}
-	for _, name := range []string{"data", "test"} {
-		if t := p.tables[now[name]]; t != nil {
-			p.read = append(p.read, t.rows...)
-		}
+	if hasReadFiles {
+		p.readFiles()
 	}
 	s.checkLabelled(p)
 	s.checkHandedOut(p)
@@ -292,6 +303,17 @@ func (s *scenario) confirm(p *person, asked settings, mustWork bool) {
 	}
 	if link := asked["join"]; link != "" && mustWork && p.Runs() && !strings.HasSuffix(link, "="+p.token()) {
 		s.broken("a good link has not let a node in", "%s has %s, and was given %s", p.Name, p.link, link)
+	}
+}
+
+// readFiles notes that the node has the present rows of its files.
+func (p *person) readFiles() {
+	p.isEdited = false
+	p.read = nil
+	for _, name := range []string{"data", "test"} {
+		if t := p.tables[p.settings[name]]; t != nil {
+			p.read = append(p.read, t.rows...)
+		}
 	}
 }
 
@@ -326,7 +348,7 @@ func (s *scenario) checkRefused(p *person, link, token string) {
 
 // rename gives a node another name, and then its old one, by which the scenario knows it. All its settings must stay.
 func (s *scenario) rename(p *person, _ []string) {
-	if p.isFull || p.mayCrash || p.isEdited {
+	if p.isFull || p.mayCrash {
 		return
 	}
 	for _, name := range []string{"Dr " + p.Name, p.Name} {
@@ -335,12 +357,12 @@ func (s *scenario) rename(p *person, _ []string) {
 			s.broken("a node does not take a new name", "%s: %v", name, err)
 		}
 	}
-	s.confirm(p, nil, true)
+	s.confirm(p, nil, true, false)
 }
 
 // set fixes a weight as "caucus set" does, and clears it again. All other settings must stay.
 func (s *scenario) set(p *person, _ []string) {
-	if p.isFull || p.mayCrash || p.isEdited {
+	if p.isFull || p.mayCrash {
 		return
 	}
 	for _, weights := range [][]string{{p.Name + "=2"}, {}} {
@@ -349,5 +371,23 @@ func (s *scenario) set(p *person, _ []string) {
 			s.broken("a node does not take new weights", "%s: %v", p.Name, err)
 		}
 	}
-	s.confirm(p, nil, true)
+	s.confirm(p, nil, true, false)
+}
+
+// tighten turns on members-only while the file of the table has a new category, and then undoes that edit.
+func (s *scenario) tighten(p *person, _ []string) {
+	const category = "never-served"
+	name := fileName(p.settings["data"])
+	if p.isFull || p.mayCrash || p.settings["data"] != name+".csv" { // an upload cannot be edited
+		return
+	}
+	edited := strings.ReplaceAll(s.csv(p, s.file(p, name).rows), ",blue,", ","+category+",")
+	if err := os.WriteFile(p.path(name), []byte(edited), 0o600); err != nil {
+		s.t.Fatal(err)
+	}
+	defer s.save(p, name)
+	s.click(p, []string{"members-only=true"})
+	if _, card, _ := p.Send("GET /card", nil); strings.Contains(card, category) {
+		s.broken("tightening has published an edit", "%s has %s", p.Name, card)
+	}
 }

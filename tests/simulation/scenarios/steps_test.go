@@ -29,10 +29,11 @@ var verbs = map[string]func(s *scenario, p *person, words []string){
 	// The node. Settings are data=own|other|shared, test=a|b|c|none, model=KIND, drop=true|false, labels-from=members|me,
 	// ignore=age|none, join=PERSON|nowhere, and true or false for lend, here, members-only and hand-out. "yes" confirms all prompts.
 	// In the terminal there are also answers=asked|none, id=id|none, allow-guessing=true, and with=PERSON|none for an exported file.
-	"types":      (*scenario).typeCommand,          // stops the node, and types "caucus serve" with some settings
-	"clicks":     whileRunning((*scenario).click),  // changes settings in the web UI
-	"sets":       whileRunning((*scenario).set),    // changes the weighting as "caucus set" does, and then back
-	"renames":    whileRunning((*scenario).rename), // takes another name in the web UI, and then the old one
+	"types":      (*scenario).typeCommand,           // stops the node, and types "caucus serve" with some settings
+	"clicks":     whileRunning((*scenario).click),   // changes settings in the web UI
+	"sets":       whileRunning((*scenario).set),     // changes the weighting as "caucus set" does, and then back
+	"renames":    whileRunning((*scenario).rename),  // takes another name in the web UI, and then the old one
+	"tightens":   whileRunning((*scenario).tighten), // turns on members-only while the table's file is edited
 	"rotates":    whileRunning((*scenario).rotatePassword),
 	"stops":      func(_ *scenario, p *person, _ []string) { p.Stop() },
 	"is-killed":  func(_ *scenario, p *person, _ []string) { p.Kill() },
@@ -79,7 +80,7 @@ var verbs = map[string]func(s *scenario, p *person, words []string){
 var grammar = regexp.MustCompile(strings.NewReplacer(
 	"PERSON", `(ana|bo|cy|di|ed|flo)`, "TIME", `\d+(ms|s|m|h)`, "\n", "", "\t", "",
 ).Replace(`^(all (calm|heal|writes-token|wait TIME|have( labels| numbers)?( ids)?( three-classes)?)|PERSON (
-	is-at-home|tunnels|sets|renames|rotates|stops|is-killed|fills-disk|frees-disk|leaves|exports( table)?|(has|ranks)( PERSON)*|asks( here)?|(crashes-at|moves-to) \d+|
+	is-at-home|tunnels|sets|renames|tightens|rotates|stops|is-killed|fills-disk|frees-disk|leaves|exports( table)?|(has|ranks)( PERSON)*|asks( here)?|(crashes-at|moves-to) \d+|
 	deploys|scales-down|writes-token|founds|resumes|quits|follows PERSON|expels PERSON( anyway| keeping)?|repeats|races PERSON PERSON PERSON|
 	labels (\d+|undo|clear)|edits (sort|shuffle|delete|add|answers|ages|unit|case|swap|undo)|(removes|cuts|mutes|weighs) PERSON|lags PERSON TIME|
 	(types|clicks)( yes| ignore=(age|none)| data=(own|other|shared)| test=(a|b|c|none)| labels-from=(me|members)| join=(nowhere|PERSON)|
