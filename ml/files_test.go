@@ -40,8 +40,8 @@ func TestRealWorldCellFormatsAreParsed(t *testing.T) {
 		{"dates-day-first-below-12", "[19362 8]", 0.95, ""},
 		{"months-day-first", "[18262 581]", 0, ""},
 		{"label-in-three-spellings", "[20 1.1 north]", 0, "were merged: No, NO, Yes and YES."},
-		{"part-with-row-numbers", "[13]", 0, "Not used as features (row numbers): column1."},
-		{"few-rows-with-id", "[12]", 0, "Not used as features (unique in nearly every row): id."},
+		{"part-with-row-numbers", "[13]", 0, "Not used as features: column1 (row numbers)."},
+		{"few-rows-with-id", "[12]", 0, "Not used as features: id (unique in nearly every row)."},
 		{"list-in-a-cell", "[beans|nuts|salt|flour 3]", 0.95, ""},
 		{"polish-from-excel", "[Gdynia 6.7]", 0.8, "not UTF-8"},
 	} {
@@ -49,7 +49,7 @@ func TestRealWorldCellFormatsAreParsed(t *testing.T) {
 		if got := fmt.Sprint(table.Row(0)); got != test.row {
 			t.Errorf("%s: the first row is %s, want %s", test.file, got, test.row)
 		}
-		if notes := strings.Join(table.Notes, "\n"); !strings.Contains(notes, test.note) {
+		if notes := strings.Join(append(table.Notes, table.Hints...), "\n"); !strings.Contains(notes, test.note) {
 			t.Errorf("%s: no note says %q:\n%s", test.file, test.note, notes)
 		}
 		if accuracy := fitted(t, table, "randforest").Card().Accuracy; accuracy < test.accuracy {

@@ -23,7 +23,7 @@ func madeUp(names string, lines int, line func(i int, r *rand.Rand) string) stri
 }
 
 func hasNote(table *dataset.Dataset, part string) bool {
-	return strings.Contains(strings.Join(table.Notes, "\n"), part)
+	return strings.Contains(strings.Join(append(table.Notes, table.Hints...), "\n"), part)
 }
 
 // visits has 40 persons with 6 similar rows each. Their state has nothing to do with their values.

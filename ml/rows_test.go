@@ -90,7 +90,7 @@ func TestNotesNameTheCause(t *testing.T) {
 			return either(i, "ND", 1+r.Float64()) + fmt.Sprint(",", i%2)
 		}},
 		{"x,mood", "mood", "If -99 means missing", func(i int, r *rand.Rand) string { return fmt.Sprint(r.Float64(), ",", either(i, "-99", 1+i%5)) }},
-		{"age,pulse,ill", "ill", "merge them into one): age", func(i int, r *rand.Rand) string {
+		{"age,pulse,ill", "ill", "merge them into one)", func(i int, r *rand.Rand) string {
 			return []string{fmt.Sprint(r.IntN(90), ",,"), fmt.Sprint(",", r.IntN(90), ",", r.IntN(2))}[i%2]
 		}},
 		{"x,ill,visit_complete", "", "The target is ill", func(i int, r *rand.Rand) string { return fmt.Sprint(r.IntN(9), ",", i%2, ",", min(i%7, 2)) }},

@@ -193,7 +193,7 @@ func TestBrokenFiles(t *testing.T) {
 		{"LIBSVM", "1 3:1 4:0.5\n0 1:1 2:1 7:1\n", "LIBSVM"},
 		{"printed", "  a  b  c  label\n" + strings.Repeat("0  1  2  3  x\n", 9) + "\n[60 rows x 4 columns]\n", "to_csv"},
 		{"sparse Weka", "@relation r\n@attribute a numeric\n@data\n{0 1}\n", "sparse rows"},
-		{"notes tell the cause", "a,label\n1,x\n1,y\n", "feature is left\nNote: The target is label. For another target: --label NAME\nNote: Not used as features (constant): a."},
+		{"notes tell the cause", "a,label\n1,x\n1,y\n", "feature is left\nNote: The target is label. For another target: --label NAME\nNote: Not used as features: a (constant)."},
 		{"one cell too many", "a,b,label\n1,2,x\n3,4,5,y\n", "line 3 has 4 cells"},
 		{"two problems", "a,b,label\n1\n3,4,5,y\n", "line 3 has 4 cells"},
 		{"many problems", "a,b,label\n" + strings.Repeat("1\n", 1000), "first 10 problems"},

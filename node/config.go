@@ -72,6 +72,7 @@ type Config struct {
 	Admin        bool          // found a new team, as its administrator
 	Events       *event.Stream // gets what happens in the node; may be nil
 	Stop         func()        // is called by POST /stop, and should lead to Close; may be nil
+	StopOnly     func()        // in the demo, like Stop for this node alone
 	IsDemo       bool          // Stop also stops the other nodes of "caucus up"
 	DrainTimeout time.Duration // how long Close waits for requests in flight; 0 means DefaultDrainTimeout
 	MetricsToken string        // read-only token for /metrics; by default it is derived from the password

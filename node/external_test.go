@@ -16,6 +16,7 @@ import (
 	"caucus/node/addon/batch"
 	"caucus/node/api"
 	"caucus/node/model/upstream"
+	"caucus/node/note"
 	"caucus/tests/simulation"
 )
 
@@ -63,6 +64,11 @@ func predictFile(t *simulation.T, n *running, o api.Options) (output, messages s
 	f := batch.File{Data: filepath.Join(folder, "in.csv"), Save: filepath.Join(folder, "out.csv")}
 	f.Say = func(format string, args ...any) { messages += fmt.Sprintf(format, args...) }
 	f.Progress = func(string) func(float64) { return func(float64) {} }
+	f.Show = func(notes ...note.Note) {
+		for _, n := range notes {
+			f.Say("%s", n)
+		}
+	}
 	f.Escaped = func(file *os.File) io.Writer { return file }
 	if err := os.WriteFile(f.Data, []byte("sepal_length,sepal_width,petal_length,petal_width\n5.1,3.5,1.4,0.2\n"), 0o600); err != nil {
 		t.Fatal(err)

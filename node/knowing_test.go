@@ -48,9 +48,9 @@ func testSingleClassMembersCombineBySimilarity(t *simulation.T) {
 	ana := startWith(t, root, "ana", fruits("plum", 30))
 	bo := startWith(t, root, "bo", fruits("pear", 150), ana)
 	startWith(t, root, "cy", fruits("melon", 900), ana)
-	eventually(t, "plum ok 3/3: 1 of 3 predicts plum, and ana was trained on the most similar rows", consensus(ana, "weight=33&width=5"))
-	eventually(t, "pear ok 3/3: 1 of 3 predicts pear, and bo was trained on the most similar rows", consensus(ana, "weight=155&width=17"))
-	eventually(t, "melon ok 3/3: 1 of 3 predicts melon, and cy was trained on the most similar rows", consensus(bo, "weight=905"))
+	eventually(t, "plum ok 3/3: 1 of 3 predicts plum; cy predicts melon; bo predicts pear, but the votes for plum have more weight", consensus(ana, "weight=33&width=5"))
+	eventually(t, "pear ok 3/3: 1 of 3 predicts pear; cy predicts melon; ana predicts plum, but the votes for pear have more weight", consensus(ana, "weight=155&width=17"))
+	eventually(t, "melon ok 3/3: 1 of 3 predicts melon; bo predicts pear; ana predicts plum, but the votes for melon have more weight", consensus(bo, "weight=905"))
 
 	bo.Close()
 	want := "; bo, which was trained on the most similar rows, is offline"

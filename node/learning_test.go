@@ -25,8 +25,15 @@ func testLearnedWeightsLetBestMemberOutvoteMajority(t *simulation.T) {
 	if _, err := clientOf(ana).AddLabels(t.Context(), labelled); err != nil {
 		t.Fatal(err)
 	}
-	const summary = "yes ok 3/3: 1 of 3 predicts yes; bo and cy predict no, but ana scored best on "
-	for n, whose := range map[*running]string{ana: "your", bo: "the team's"} { // bo learns from ana's labels
-		eventually(t, summary+whose+" 20 labelled rows", consensus(n, "Age=29"))
+	const summary = "yes ok 3/3: 1 of 3 predicts yes; bo and cy predict no, but the votes for yes have more weight"
+	for n, reason := range map[*running]string{
+		ana: "your model has extra weight (self weight) on rows like your own",
+		bo:  "ana scored best on the team's 20 labelled rows", // bo learns from ana's labels
+	} {
+		eventually(t, summary, consensus(n, "Age=29"))
+		eventually(t, reason, func() string {
+			weights, _ := clientOf(n).Weights(t.Context())
+			return weights.Reason
+		})
 	}
 }

@@ -17,7 +17,7 @@ import (
 	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/consensus"
+	"caucus/node/consensus/history"
 	"caucus/node/event"
 	"caucus/node/privacy"
 	"caucus/node/server"
@@ -31,7 +31,7 @@ type Node struct {
 	folder  *state.Folder
 	public  *addresses
 	team    *team.Team
-	recent  *consensus.Recent
+	recent  *history.Recent
 	addOns  addOnStatus
 	sent    *privacy.Counter
 	cluster *cluster.Cluster
@@ -152,7 +152,7 @@ func (n *Node) newTeam(c Config) (err error) {
 		OnJoined: func(ctx context.Context) { n.meet(ctx, isRejoining) },
 		Admin:    c.Admin,
 		Metered:  c.isRemoteStudent(),
-		Records:  consensus.Records(c.Here),
+		Records:  history.Records(c.Here),
 
 		AvoidsOldTeam: c.AvoidsOldTeam,
 	})
@@ -172,7 +172,7 @@ func (n *Node) newTeam(c Config) (err error) {
 	n.onClose(n.team.Close)
 	n.team.Overrule(c.Trust, c.Weights, strings.TrimPrefix(n.url, "http://"))
 	n.cluster.SetGate(n.sent.Gate(c.Switches, n.team))
-	n.recent = consensus.NewRecent(n.cluster, n.events)
+	n.recent = history.NewRecent(n.cluster, n.events)
 	return nil
 }
 
@@ -185,7 +185,7 @@ func (n *Node) newServer(c Config) *server.Server {
 		}
 	}
 	return &server.Server{
-		Version: c.Version, Origins: c.Origins, Port: n.port.localPort, Events: n.events, Stop: c.Stop,
+		Version: c.Version, Origins: c.Origins, Port: n.port.localPort, Events: n.events, Stop: c.Stop, StopOnly: c.StopOnly,
 		Password: n.folder.Password, OldPasswords: n.folder.OldPasswords, RotatePassword: n.rotatePassword, MetricsToken: c.MetricsToken,
 		Team: n.team, Recent: n.recent, Sent: n.sent, Switches: c.Switches, Setup: c.Setup, ClassShares: c.classShares(),
 		Members: n.Members, Doctor: n.doctor, Ready: n.ready, NotJoined: n.HasNotJoined, Sheet: func() api.Sheet { return n.sheet(facts) },

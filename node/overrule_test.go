@@ -23,12 +23,12 @@ func testFixedWeights(t *simulation.T) {
 		node.Config{Name: "bo", Model: passengers(1, "Age")},
 		node.Config{Name: "cy", Model: passengers(0, "Age")})
 	ana := nodes[0]
-	const summary = "1 of 3 predicts no; ana and bo predict yes, but the votes for no have more of the fixed weight"
+	const summary = "1 of 3 predicts no; ana and bo predict yes, but the votes for no have more weight"
 	eventually(t, "no ok 3/3: "+summary, consensus(ana, "Age=29&weights=70&wait=all"))
 	const row = `"features": {"Age": 29, "weights": 70}, "wait": "all"`
 	for _, c := range []struct{ rule, body, want string }{
 		{"the setting applies", `{` + row + `}`, `"no":0.75`},
-		{"an unknown name in the setting is a note", `{` + row + `}`, `(--weights), no member is named \"di\"`},
+		{"an unknown name in the setting is a note", `{` + row + `}`, `fixed weights, no member is named \"di\"`},
 		{"a request replaces the setting", `{` + row + `, "weights": {"bo": 3}}`, `"no":0.2,`},
 		{"there is no self weight", `{` + row + `, "for": "me", "method": "learnt"}`, `"no":0.75`},
 		{"majority is weighted", `{` + row + `, "method": "majority"}`, `"label":"no"`},
@@ -134,7 +134,7 @@ func testNobodyGainsTrustByTakingAName(t *simulation.T) {
 	config := node.Config{Name: "ana", Model: passengers(1, "Age"), Trust: []string{"bo"}}
 	ana := run(t, root, config)
 	notes := func() string { return fmt.Sprint(reply(t, ana, "Age=29").Notes) }
-	eventually(t, `[no member is named "bo" yet, so nobody is trusted under that name (--trust)]`, notes)
+	eventually(t, `[no member is named "bo" yet, so nobody is trusted under that name]`, notes)
 	bo := start(t, t.TempDir(), "bo", passengers(1, "Age"), ana)
 	eventually(t, "yes ok 2/2: all 2 predict yes", consensus(ana, "Age=29"))
 	eventually(t, "[]", notes)

@@ -12,7 +12,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/node/api"
-	"caucus/node/scoring/finding"
+	"caucus/node/note"
 	"caucus/tests/simulation"
 )
 
@@ -41,7 +41,7 @@ func TestATestFileIsGroupedByPerson(t *testing.T) {
 		if got, want := repeated.Members[0].Low, once.Members[0].Low; math.Abs(got-want) > 0.002 {
 			t.Errorf("repeated visits move the CI's lower end from %v to %v", want, got)
 		}
-		warns := func(e api.Evaluation) bool { return slices.ContainsFunc(e.Findings, finding.Ungrouped.Is) }
+		warns := func(e api.Evaluation) bool { return slices.ContainsFunc(e.Findings, isOf(note.Ungrouped)) }
 		if warns(repeated) || !warns(once) {
 			t.Errorf("the notes are %q with ids, and %q without", repeated.Notes, once.Notes)
 		}
@@ -55,21 +55,21 @@ func TestTheLeaderboardNamesAMissingFeature(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		bo := owner(t, "bo", strings.Replace(patients(80, 2, "0", "1"), "age", "pulse", 1))
 		ana := runAll(t, t.TempDir(), clinic(t, "ana", 80), lending(t, bo), lending(t, clinic(t, "cy", 80)))[0]
-		check := func(members int, about finding.Kind) {
+		check := func(members int, about *note.Kind) {
 			settledWeights(t, ana)
 			e := scoreboard(t, ana, members)
 			notes := fmt.Sprint(e.Notes)
 			isNamed := strings.Contains(notes, "bo was scored without pulse,")
-			if !isNamed || strings.Count(notes, "scored without") != 1 || !about.Is(e.Findings[0]) {
+			if !isNamed || strings.Count(notes, "scored without") != 1 || !isOf(about)(e.Findings[0]) {
 				t.Errorf("%s The notes are %s", e.About, notes)
 			}
 		}
-		check(3, finding.OnTable)
+		check(3, note.OnTable)
 		run(t, t.TempDir(), clinic(t, "di", 80), ana)
 		teach(t, ana, patients(30, 9, "0", "1"))
-		check(4, finding.OnLabelled)
+		check(4, note.OnLabelled)
 		teach(t, ana, "age,pulse,sugar,state\n50,60,8,1\n")
-		check(4, finding.OnLabelled)
+		check(4, note.OnLabelled)
 	})
 }
 
@@ -88,7 +88,7 @@ func TestRowsWithoutAMembersFeatureDoNotRefuteIt(t *testing.T) {
 		}
 		check("the start", false, false)
 		lacking := strings.Replace(patients(120, 9, "0", "1"), "sugar", "salt", 1)
-		if e := onFile(t, ana, lacking); !slices.ContainsFunc(e.Findings, finding.ScoredWithout.Is) {
+		if e := onFile(t, ana, lacking); !slices.ContainsFunc(e.Findings, isOf(note.ScoredWithout)) {
 			t.Errorf("a file without sugar has the findings %v", e.Findings)
 		}
 		check("a file without sugar", false, false)
@@ -113,7 +113,7 @@ func TestNewRowsAreGroupedByAGuessedPerson(t *testing.T) {
 			teach(t, n, csv)
 			settledWeights(t, n)
 			e := scoreboard(t, n, 1)
-			if slices.ContainsFunc(e.Findings, finding.UngroupedLabelled.Is) != (csv == test) {
+			if slices.ContainsFunc(e.Findings, isOf(note.UngroupedLabelled)) != (csv == test) {
 				t.Errorf("labelled rows with the columns %.20q have the notes %q", csv, e.Notes)
 			}
 		}
@@ -126,11 +126,11 @@ func TestOverlapWithTheTableIsCounted(t *testing.T) {
 			simulation.Run(t, func(t *simulation.T) {
 				own := patients(30, 1, "0", "1")
 				n := run(t, t.TempDir(), withOptions(t, "ana", "patient_"+visits(own, 3), dataset.Options{Person: person}))
-				check := func(e api.Evaluation, want map[finding.Kind]float64) {
+				check := func(e api.Evaluation, want map[*note.Kind]float64) {
 					t.Helper()
-					for _, kind := range []finding.Kind{finding.KnownPersons, finding.EqualRows, finding.ReplacedRows} {
+					for _, kind := range []*note.Kind{note.KnownPersons, note.EqualRows, note.ReplacedRows} {
 						var got float64
-						if i := slices.IndexFunc(e.Findings, kind.Is); i >= 0 {
+						if i := slices.IndexFunc(e.Findings, isOf(kind)); i >= 0 {
 							got = e.Findings[i].Values["rows"].(float64)
 						}
 						if got != want[kind] {
@@ -141,12 +141,12 @@ func TestOverlapWithTheTableIsCounted(t *testing.T) {
 				later := "patient_" + visits(patients(40, 9, "0", "1"), 1)
 				copied := "patient_" + visits(own, 1)
 				check(scoreboard(t, n, 1), nil)
-				check(onFile(t, n, later), map[finding.Kind]float64{finding.KnownPersons: 30})
-				check(onFile(t, n, copied), map[finding.Kind]float64{finding.EqualRows: 30})
+				check(onFile(t, n, later), map[*note.Kind]float64{note.KnownPersons: 30})
+				check(onFile(t, n, copied), map[*note.Kind]float64{note.EqualRows: 30})
 				teach(t, n, later)
 				teach(t, n, copied)
 				settledWeights(t, n)
-				check(scoreboard(t, n, 1), map[finding.Kind]float64{finding.KnownPersons: 30, finding.ReplacedRows: 30})
+				check(scoreboard(t, n, 1), map[*note.Kind]float64{note.KnownPersons: 30, note.ReplacedRows: 30})
 			})
 		})
 	}
@@ -219,4 +219,8 @@ func TestExtraColumnsOfLabelledRowsAreNamed(t *testing.T) {
 			t.Errorf("the privacy report is %v, %v", sheet, err)
 		}
 	})
+}
+
+func isOf(kind *note.Kind) func(api.EvaluationFinding) bool {
+	return func(f api.EvaluationFinding) bool { return f.Code == kind.Code }
 }

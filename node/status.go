@@ -15,6 +15,7 @@ import (
 	"caucus/ml/centroids"
 	"caucus/node/api"
 	"caucus/node/api/shell"
+	"caucus/node/consensus/wording"
 	"caucus/node/team"
 )
 
@@ -56,7 +57,7 @@ func (n *Node) members(view *team.View) api.Members {
 		reply.Advice = append(reply.Advice, advice.In(problem)...)
 		reply.LinkOutdated = errors.Is(problem, session.ErrToken)
 	}
-	reply.Advice = append(reply.Advice, view.Advice()...)
+	reply.Advice = append(reply.Advice, wording.MemberFixes(view)...)
 	if n.switches.Here {
 		reply.InvitationNote = "Your inputs stay on this machine, so teammates vote only if they lend their models (--lend), or send you a model file. " +
 			"Every member then has that model, which can reveal exact ranges and rare categories of their table."

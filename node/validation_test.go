@@ -97,7 +97,7 @@ func testSingleClassMemberIsKeptForItsOwnRegion(t *simulation.T) {
 		return owner(t, name, csv)
 	}
 	n := runAll(t, t.TempDir(), days("ana", 10, "mild"), days("bo", 25, "hot"), days("cy", -8, "cold"))[0]
-	eventually(t, "cold ok 3/3: 1 of 3 predicts cold, and cy was trained on the most similar rows", consensus(n, "temperature=-5"))
+	eventually(t, "cold ok 3/3: 1 of 3 predicts cold; bo predicts hot; ana predicts mild, but the votes for cold have more weight", consensus(n, "temperature=-5"))
 }
 
 func TestRemovedMembersLabelsAreNoLongerUsed(t *testing.T) {

@@ -84,7 +84,7 @@ func TestSelfWeightKeepsEnsembleAsGoodAsOwnModel(t *testing.T) {
 			prepare(&ana, &bo, &cy)
 			n := runAll(t, t.TempDir(), ana, bo, cy)[0]
 			saysWorth(t, n, "The ensemble is worse than your model on your rows: its predictions of price are higher than yours.")
-			if choice := n.EnsembleGain().Choice; !strings.Contains(choice, "--for me") || !strings.Contains(choice, "--for anyone") {
+			if choice := n.EnsembleGain().Choice; !strings.Contains(choice, "--for anyone") {
 				t.Errorf("the node does not say what to type: %q", choice)
 			}
 			e := evaluate(t, n)
@@ -141,7 +141,7 @@ func TestWorthExplainsEnsembleVersusOwnModel(t *testing.T) {
 		"only one class":                          {berries("ana", "good", "good"), berries("bo", "bad", "bad")},
 		"for the ensemble. The ensemble beats":    {owner(t, "ana", noisy(25, 1)), lending(t, owner(t, "bo", noisy(2000, 2)))},
 		"rest on centroids alone":                 {berries("ana", "good", "bad"), berries("bo", "good", "bad")},
-		"Give it your training table":             {bare, town(t, "bo", 4)},
+		"It needs a training table":             {bare, town(t, "bo", 4)},
 		"without centroids":                       {silent, town(t, "bo", 4)},
 		"at least 20 labelled rows":               {owner(t, "ana", houseTable(houses(9, 1), 1)), town(t, "bo", 4)},
 		"were trained on them":                    {town(t, "ana", 1), untestable},
@@ -185,7 +185,7 @@ func TestAnAppHasNoIntervalUntilRowsAreLabelled(t *testing.T) {
 		settledWeights(t, n)
 		confidence := func(query string) string {
 			c := reply(t, n, query)
-			return fmt.Sprint(len(c.Interval), c.Clear, strings.Contains(fmt.Sprint(c.Notes), "caucus label"))
+			return fmt.Sprint(len(c.Interval), c.Clear, strings.Contains(fmt.Sprint(c.Notes), "That needs 20 labelled rows"))
 		}
 		const house = "area=80&year=1970"
 		if got := confidence(house); got != "0 false true" {

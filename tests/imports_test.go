@@ -15,6 +15,7 @@ var layers = [][]string{
 	{"internal/plain"},
 	{"internal/advice", "internal/ballast", "internal/phrase"},
 	{"ml", "cluster"},
+	{"node/note"},
 	{"node/api", "internal/output"},
 	{"node/input", "node/event", "node/queue"},
 	{"node/model/upstream/curl"},
@@ -25,6 +26,9 @@ var layers = [][]string{
 	{"node/vote"},
 	{"node/team"},
 	{"node/consensus", "node/privacy", "node/names"},
+	{"node/consensus/wording"},
+	{"node/consensus/reply"},
+	{"node/consensus/explain", "node/consensus/history", "node/consensus/scoredtable"},
 	{"node/scoring"},
 	{"node/server"}, // the core ends here
 	{"node/addon/*"},
@@ -75,6 +79,16 @@ func TestImportsGoInOneDirection(t *testing.T) {
 			if other != "" && other != folder && otherLevel >= level {
 				t.Errorf("%s imports %s, which is not in a lower layer: move the code down, or declare an interface", packages[0], imported)
 			}
+		}
+	}
+}
+
+func TestAskingAndCountingImportNoNotes(t *testing.T) {
+	t.Parallel()
+	for _, imported := range strings.Fields(goList(t, "-f", `{{join .Imports " "}}`, "./node/consensus")) {
+		isWording := strings.HasPrefix(imported, "caucus/node/consensus/")
+		if isWording || slices.Contains([]string{"caucus/node/note", "caucus/internal/advice", "caucus/internal/phrase"}, imported) {
+			t.Errorf("node/consensus imports %s: record a fact there, and word it in node/consensus/wording", imported)
 		}
 	}
 }

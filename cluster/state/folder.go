@@ -53,7 +53,7 @@ type secret struct {
 const (
 	secretFile   = "secret.json"
 	folderFormat = 2  // the default format; needFormat raises it
-	newestFormat = 10 // began with 0.10.0
+	newestFormat = 11 // began with 0.11.0
 )
 
 // PrivacyFormat is the format that Protect sets.

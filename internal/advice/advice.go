@@ -9,8 +9,8 @@
 //	fmt.Errorf("%s is not a usable target. %w", column, advice.ChooseTarget)
 //	terminal.Say("Note: %s may leak the target. %s", column, advice.Drop(column))
 //
-// A sentence that suits every interface needs no code. It may name its flag in parentheses, which the web UI omits:
-// "Ask your teammates to lend their models (--lend)."
+// It is also the fix of a note; python/caucus/_fixes.py words those. A one-off sentence that suits every interface needs
+// no code. It may name its flag in parentheses, which the web UI omits: "Lend your model (--lend)."
 package advice
 
 // An Advice is one sentence about what to do. It has no full stop, because it may end with a command.
@@ -18,6 +18,9 @@ type Advice struct {
 	Code   string            `json:"code" description:"Identifies the advice, such as choose_target. Codes are stable; the text may change."`
 	Values map[string]string `json:"values,omitempty" description:"The variable parts of the text, such as column names."`
 	Text   string            `json:"text" description:"The sentence for a terminal, exactly as it occurs in a message of this reply."`
+
+	Setting string `json:"setting,omitempty" description:"The setting or option to change, if there is one (since 0.11.0)."`
+	Value   string `json:"value,omitempty" description:"Its new value; a list is one line of CSV (since 0.11.0)."`
 }
 
 // Error returns the sentence for a terminal. It lets an error wrap an Advice with %w.

@@ -13,32 +13,51 @@ var (
 
 // Drop advises to leave columns out of the table. The argument is a flag's value, quoted for a shell.
 func Drop(columns string) Advice {
-	return Advice{"drop_columns", map[string]string{"columns": columns}, "To train without: --drop " + columns}
+	return Advice{Code: "drop_columns", Values: map[string]string{"columns": columns}, Text: "To train without: --drop " + columns}
 }
 
 // Ignore is like Drop for a table that teammates have too, and that must therefore keep its columns.
 func Ignore(columns string) Advice {
-	return Advice{"ignore_columns", map[string]string{"columns": columns}, "To train without: --ignore " + columns}
+	return Advice{Code: "ignore_columns", Values: map[string]string{"columns": columns}, Text: "To train without: --ignore " + columns}
 }
 
 // Train advises to predict target without the other columns. Both are flags' values, quoted for a shell.
 func Train(target, drop string) Advice {
-	return Advice{"train_without", map[string]string{"target": target, "columns": drop}, "Use --label " + target + " --drop " + drop}
+	values := map[string]string{"target": target, "columns": drop}
+	return Advice{Code: "train_without", Values: values, Text: "Use --label " + target + " --drop " + drop}
 }
 
-// Trust advises to trust members. The argument has the flags of "caucus set", quoted for a shell.
-func Trust(flags string) Advice {
-	return Advice{Code: "trust_member", Text: "To overrule that: caucus set " + flags}
+// Trust advises to trust members. flags are those of "caucus set", quoted for a shell, and value is the new list.
+func Trust(flags, value string) Advice {
+	return Advice{Code: "trust_member", Text: "To overrule that: caucus set " + flags, Setting: "trust", Value: value}
 }
 
 // TrustOwnTable is like Trust, for this node.
-func TrustOwnTable(flags string) Advice {
-	return Advice{Code: "trust_own_table", Text: "To vouch for that table: caucus set " + flags}
+func TrustOwnTable(flags, value string) Advice {
+	return Advice{Code: "trust_own_table", Text: "To vouch for that table: caucus set " + flags, Setting: "trust", Value: value}
 }
 
-// SetWeight advises to raise a member's fixed weight. The argument is as for Trust.
-func SetWeight(flags string) Advice {
-	return Advice{Code: "set_weight", Text: "To give one a weight: caucus set " + flags}
+// SetWeight advises to raise a member's fixed weight. The arguments are as for Trust.
+func SetWeight(flags, value string) Advice {
+	return Advice{Code: "set_weight", Text: "To give one a weight: caucus set " + flags, Setting: "weights", Value: value}
+}
+
+// Advice about how to predict.
+var (
+	ForAnyone = Advice{Code: "for_anyone", Text: "For anyone's rows: --for anyone", Setting: "for", Value: "anyone"}
+	ForMe     = Advice{Code: "for_me", Text: "For rows like your own: --for me", Setting: "for", Value: "me"}
+	AskLive   = Advice{Code: "ask_live", Text: "To query the models of online lenders: --live", Setting: "live", Value: "true"}
+	Balance   = Advice{Code: "balance", Text: "To find more: --threshold balanced", Setting: "threshold", Value: "balanced"}
+
+	LowerThreshold    = Advice{Code: "lower_threshold", Text: "To find more, give that class a low --threshold", Setting: "threshold"}
+	FixWeights        = Advice{Code: "fix_weights", Text: "To overrule that, pass --weights", Setting: "weights"}
+	LabelRows         = Advice{Code: "label_rows", Text: "To add them: caucus label FILE.csv"}
+	ReadProbabilities = Advice{Code: "read_probabilities", Text: "If an app returns them, start its node with --reply-probabilities"}
+)
+
+// MatchByID advises a team to identify its rows by a column. quoted is that column, quoted for a shell.
+func MatchByID(quoted, column string) Advice {
+	return Advice{Code: "match_by_id", Text: "To match rows by id, each member sets --id " + quoted, Setting: "id", Value: column}
 }
 
 // Advice about lending, and about the model files of teammates.

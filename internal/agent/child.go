@@ -23,6 +23,7 @@ import (
 	"caucus/ml"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/node/note"
 	"caucus/node/privacy"
 )
 
@@ -39,7 +40,7 @@ type notebook struct {
 // childStarted is the line of JSON that tells the parent process that the node has started.
 type childStarted struct {
 	Page     string   `json:"page"`
-	Notes    []string `json:"notes"`
+	Notes    []string `json:"notes"` // the warnings
 	NotLent  string   `json:"not_lent,omitempty"`
 	ByPolicy bool     `json:"by_policy,omitempty"` // the export policy has refused the model, so another kind would not help
 
@@ -275,7 +276,8 @@ func (n *notebook) announce(ctx context.Context) error {
 func (n *notebook) startNotes(team api.Members) (notes []string) {
 	switch {
 	case team.JoinProblem == "":
-		notes = append(describe.MemberNotes(team), describe.FindingNotes(team.Differences)...)
+		all := append(describe.MemberNotes(team), describe.FindingNotes(team.Differences)...)
+		notes = slices.DeleteFunc(all, func(one note.Note) bool { return one.Severity == note.IsHint }).Texts()
 	case n.node.HasNotJoined():
 		notes = []string{"NOT joined: " + team.JoinProblem}
 	default:
@@ -288,8 +290,8 @@ func (n *notebook) startNotes(team api.Members) (notes []string) {
 	if rows := n.node.WithheldLabels(); rows > 0 {
 		notes = append(notes, describe.Withheld(rows, "caucus", n.node.URL()))
 	}
-	if note := n.node.TunnelNote(); note != "" {
-		notes = append(notes, note)
+	if text := n.node.TunnelNote(); text != "" {
+		notes = append(notes, text)
 	}
 	return notes
 }

@@ -3,7 +3,6 @@ package agent
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -22,6 +21,7 @@ type console struct {
 	*runner
 	selected *resume.Selection
 	screen   *screen
+	banner   []string // the lines that describe the running node
 }
 
 func (h *console) admit(settings.Change) error { return nil }
@@ -48,38 +48,69 @@ func (h *console) await(ctx context.Context) (*change, error) {
 	return h.screen.watch(ctx, h.changes)
 }
 
-// announce prints the running node's name and model, and sets up h.screen for it.
+// announce prints the running node's name and model, and sets up h.screen for it. After a change, it prints only the
+// lines that differ.
 func (h *console) announce(context.Context) error {
-	n, card, config := h.node, h.node.Card(), h.plan.config
-	if app := h.plan.Settings.Upstream; app != "" && h.plan.Settings.ModelFile+h.plan.Settings.LLM == "" {
-		card.Kind += " at " + curl.Display(app)
+	n, config := h.node, h.plan.config
+	banner := h.describeNode()
+	for _, line := range banner {
+		if !slices.Contains(h.banner, line) {
+			h.Terminal.Println(line)
+		}
 	}
-	h.Terminal.Printf("%s runs until you press Ctrl-C.\n", terminal.Clean(n.Name()))
-	h.Terminal.Println(strings.Join(describe.About(card, config.Model, h.plan.leftOut()), "\n"))
-	if server, ok := config.Model.(ml.Detector); ok && server.Reads() != "" {
-		h.Terminal.Printf("It reads %s.\n", plain.Line(server.Reads()))
-	}
+	h.banner = banner
 	if config.HiddenTest.Test != nil && !config.Here && h.shown.Load().Unnamed {
-		h.Terminal.Say("Note: the leaderboard lists you as %s. You can set your name in the web UI", n.Name())
+		h.Terminal.Hint("the leaderboard lists you as "+n.Name(), "You can set your name in the web UI")
 	}
 	if rows := n.WithheldLabels(); rows > 0 {
 		note := describe.Withheld(rows, terminal.Program(), n.URL())
-		h.Terminal.Say("Note: %s", note)
+		h.Terminal.Notes([]string{note})
 		h.events.Publish(api.Event{Kind: api.EventNote, Detail: note})
 	}
 	h.publishPlan()
-	s := &screen{Host: h.Host, Node: n, restartCommand: config.RestartCommand, links: config.Join, before: h.plan.Last, noData: h.plan.hasFlowers()}
-	s.events = h.notices
-	s.hasOwnTable = !config.HiddenTest.Takes && *h.shown.Load().Settings.Model != ""
-	if !s.noData && config.Groups != nil && config.HiddenTest.Offered == nil && config.HiddenTest.Taken == nil && firstTime(config.Folder, "groups-told") {
-		s.privacyNote = fmt.Sprintf("teammates get centroids of your table, each the mean of %d or more rows (--groups 0 sends none)", slices.Min(config.Groups.Rows))
-	}
 	isFirst := h.screen == nil
-	h.screen = s.begin()
+	if isFirst {
+		h.screen = &screen{Host: h.Host}
+	}
+	s := h.screen
+	s.follow(n, h.notices)
+	s.status = "" // confirm that the node is in its team
+	s.restartCommand = config.RestartCommand
+	s.links = config.Join
+	s.before = h.plan.Last
+	s.noData = h.plan.hasFlowers()
+	s.hasOwnTable = !config.HiddenTest.Takes && *h.shown.Load().Settings.Model != ""
+	if isFirst {
+		s.begin()
+	}
+	h.showCentroids()
 	if isFirst && h.OpenPage != nil {
 		h.OpenPage(n.WebUILink())
 	}
 	return nil
+}
+
+func (h *console) describeNode() []string {
+	card, model := h.node.Card(), h.plan.config.Model
+	if app := h.plan.Settings.Upstream; app != "" && h.plan.Settings.ModelFile+h.plan.Settings.LLM == "" {
+		card.Kind += " at " + curl.Display(app)
+	}
+	lines := []string{terminal.Clean(h.node.Name()) + " runs until you press Ctrl-C."}
+	lines = append(lines, describe.About(card, model, h.plan.leftOut())...)
+	if server, ok := model.(ml.Detector); ok && server.Reads() != "" {
+		lines = append(lines, "It reads "+plain.Line(server.Reads())+".")
+	}
+	return lines
+}
+
+// showCentroids says once in a node's life that centroids of its own table leave.
+func (h *console) showCentroids() {
+	config := h.plan.config
+	isOwnTable := !h.plan.hasFlowers() && config.HiddenTest.Offered == nil && config.HiddenTest.Taken == nil
+	if isOwnTable && config.Groups != nil && firstTime(config.Folder, "groups-told") {
+		const text = "Note: teammates get centroids of your table, each the mean of %d or more rows (--groups 0 sends none)"
+		h.Terminal.Say(text, slices.Min(config.Groups.Rows))
+	}
 }
 
 // publishPlan publishes the warnings that the console has printed while the running plan was made.

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
@@ -73,7 +74,6 @@ func (h *Host) openTeam(demo Demo) (team []demoNode, err error) {
 	if err != nil {
 		return nil, err
 	}
-	var printed []string
 	for _, file := range files {
 		name, _, _ := strings.Cut(file.Name(), ".")
 		if name == "" || file.IsDir() || strings.HasSuffix(file.Name(), ".md") {
@@ -84,11 +84,10 @@ func (h *Host) openTeam(demo Demo) (team []demoNode, err error) {
 		}
 		one := data
 		one.Data, one.InTeam = filepath.Join(data.Data, file.Name()), true
-		t, err := open(one, printed...)
+		t, err := open(one)
 		if err != nil {
 			return nil, err
 		}
-		printed = append(printed, t.Notes...)
 		team = append(team, demoNode{name, DemoKinds[len(team)%defaultDemoNodes], t})
 	}
 	if len(team) == 0 {
@@ -105,7 +104,7 @@ func isExample(name string) bool {
 }
 
 // openExample reads a table of the built-in example folder. It has the signature of OpenTable.
-func openExample(data loader.Spec, _ ...string) (*dataset.Dataset, error) {
+func openExample(data loader.Spec) (*dataset.Dataset, error) {
 	text, err := dataset.Flowers.ReadFile(filepath.ToSlash(data.Data))
 	if err != nil {
 		return nil, err
@@ -113,7 +112,7 @@ func openExample(data loader.Spec, _ ...string) (*dataset.Dataset, error) {
 	return dataset.Read(bytes.NewReader(text), dataset.Options{Label: data.Label, As: data.As, Drop: data.Drop, Person: data.Person})
 }
 
-// Up runs the nodes of "caucus up" until ctx ends, or one of them is told to stop. Once all have joined, it calls ready
+// Up runs the nodes of "caucus up" until ctx ends, or they are told to stop. Once all have joined, it calls ready
 // with the last node and the node count.
 func (h *Host) Up(ctx context.Context, demo Demo, ready func(last *node.Node, count int) error) (err error) {
 	if demo.common, err = h.configure(demo.Settings); err != nil {
@@ -129,8 +128,9 @@ func (h *Host) Up(ctx context.Context, demo Demo, ready func(last *node.Node, co
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	var last *node.Node      // the node started last, which other commands ask by default
-	var join []identity.Link // join link of the node started last, for the next one
+	var nodes []*node.Node
+	stops := make(chan int, len(team)) // the index of each node that is to stop alone
+	var join []identity.Link           // join link of the node started last, for the next one
 	ports := freePorts(filepath.Join(root, "nodes"), len(team))
 	for i, s := range team {
 		config, err := h.demoConfig(ctx, demo, s, root, ports[i])
@@ -139,10 +139,13 @@ func (h *Host) Up(ctx context.Context, demo Demo, ready func(last *node.Node, co
 		}
 		config.Join = join
 		config.Stop = stop
-		if last, err = node.Start(ctx, config); err != nil {
+		config.StopOnly = sync.OnceFunc(func() { stops <- i })
+		last, err := node.Start(ctx, config)
+		if err != nil {
 			return err
 		}
 		defer last.Close()
+		nodes = append(nodes, last)
 		if i == 0 && !strings.HasSuffix(last.URL(), ":"+ports[0]) {
 			h.Terminal.Say("Note: port %s is in use. In the examples, use %s instead.", ports[0], last.URL())
 		}
@@ -152,11 +155,44 @@ func (h *Host) Up(ctx context.Context, demo Demo, ready func(last *node.Node, co
 		token, _ := config.Folder.Token()
 		join = []identity.Link{{URL: last.URL(), Token: &token}}
 	}
-	if err := ready(last, len(team)); err != nil {
+	if err := ready(nodes[len(nodes)-1], len(team)); err != nil { // other commands ask the last one by default
 		return err
 	}
-	_, err = (&screen{Host: h, Node: last, events: last.Events().Notices()}).begin().watch(ctx, nil)
-	return err
+	return h.watchDemo(ctx, nodes, stops)
+}
+
+// watchDemo shows the console of the last node that runs, and stops the nodes whose indexes arrive.
+func (h *Host) watchDemo(ctx context.Context, nodes []*node.Node, stops <-chan int) error {
+	running := slices.Clone(nodes)
+	s := &screen{Host: h}
+	s.follow(running[len(running)-1], running[len(running)-1].Events().Notices())
+	s.begin()
+	for {
+		watching, pause := context.WithCancel(ctx)
+		ended := make(chan error)
+		go func() {
+			_, err := s.watch(watching, nil)
+			ended <- err
+		}()
+		var stopped *node.Node
+		select {
+		case err := <-ended:
+			pause()
+			return err
+		case i := <-stops:
+			stopped = nodes[i]
+		}
+		pause()
+		running = slices.DeleteFunc(running, func(n *node.Node) bool { return n == stopped })
+		if err := <-ended; err != nil || len(running) == 0 {
+			return err
+		}
+		if survivor := running[len(running)-1]; survivor != s.Node {
+			h.Terminal.Printf("\nThis console now shows %s.\n", terminal.Clean(survivor.Name()))
+			s.follow(survivor, survivor.Events().Notices())
+		}
+		stopped.Close()
+	}
 }
 
 // demoConfig trains the model of a demo node, and opens its state directory.

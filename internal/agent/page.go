@@ -12,6 +12,7 @@ import (
 	"caucus/internal/settings"
 	"caucus/internal/terminal/describe"
 	"caucus/node/api"
+	"caucus/node/note"
 )
 
 // switches has the web UI's explanation of each switch: which data leaves the machine when it is on.
@@ -105,6 +106,7 @@ func checkJoin(to api.Settings, name string) error {
 // setPlan records p as the node's current model and configuration, and builds the reply of GET /settings from it.
 func (h *runner) setPlan(p *plan) {
 	c := p.config
+	noted := api.NewNoted(append(note.Warnings(p.printed...), p.hints...))
 	shown := &api.Setup{
 		Settings:     p.shownSettings(),
 		Values:       p.values(),
@@ -114,7 +116,8 @@ func (h *runner) setPlan(p *plan) {
 		Command:      p.command(),
 		About:        describe.About(c.Model.Card(), c.Model, p.leftOut()),
 		RowOrder:     describe.RowOrder(c.Model),
-		Notes:        p.printed,
+		Notes:        append([]string{}, noted.Notes...),
+		NoteDetails:  noted.NoteDetails,
 		Kinds:        describe.Kinds(),
 		Switches:     p.switchTexts(),
 		LendsAnswers: p.Settings.Answers != "",

@@ -7,11 +7,13 @@ import (
 	"caucus/internal/advice"
 	"caucus/internal/agent/loader"
 	"caucus/internal/agent/resume"
+	"caucus/internal/plain"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/api"
+	"caucus/node/note"
 )
 
 // A plan is a node that is ready to start: its model is trained.
@@ -21,6 +23,7 @@ type plan struct {
 	label  string // the column to predict, as its file spells it; may be empty
 
 	printed  []string        // the messages printed while the plan was made
+	hints    note.List       // its hints, printed or not
 	advice   []advice.Advice // the advice in them
 	warnings []string        // see draft.notes
 
@@ -33,7 +36,18 @@ type loaded struct {
 	draft   draft
 	digests loader.Digests
 	printed []string
+	hints   note.List
 	advice  []advice.Advice
+}
+
+// keep records a note for the web UI, without the paths that strip removes.
+func (p *plan) keep(n note.Note, strip func(string) string) {
+	n.Text = strip(plain.Line(n.Text))
+	if n.Severity == note.IsHint {
+		p.hints = append(p.hints, n)
+	} else {
+		p.printed = append(p.printed, n.String())
+	}
 }
 
 func (p *plan) hasFlowers() bool { return p.Settings.HasFlowers() && p.config.HiddenTest.Taken == nil }
@@ -65,6 +79,7 @@ func (h *runner) newPlan(d resume.Decision) (*plan, *Host) {
 	recording.Terminal = h.Terminal.With(terminal.Listener{
 		Progress: h.setProgress,
 		Printed:  func(text string) { p.printed = append(p.printed, h.files.StripDir(strings.TrimPrefix(text, "Note: "))) },
+		Noted:    func(n note.Note) { p.keep(n, h.files.StripDir) },
 		Advised:  func(contained []advice.Advice) { p.advice = append(p.advice, contained...) },
 	})
 	recording.Terminal.Notes(d.Notes)
@@ -85,7 +100,7 @@ func (h *runner) makePlan(ctx context.Context, d resume.Decision, digests loader
 	if err != nil {
 		return nil, err
 	}
-	p.loaded = loaded{draft: own, digests: digests, printed: p.printed[aboutSettings:], advice: p.advice}
+	p.loaded = loaded{draft: own, digests: digests, printed: p.printed[aboutSettings:], hints: p.hints, advice: p.advice}
 	return p, h.finishPlan(ctx, p, out, own, wanted)
 }
 

@@ -56,6 +56,7 @@ func (h *runner) reusePlan(ctx context.Context, d resume.Decision) (*plan, error
 	p.isReused = true
 	p.loaded = h.plan.loaded
 	p.printed = append(p.printed, p.loaded.printed...)
+	p.hints = append(p.hints, p.loaded.hints...)
 	p.advice = append(p.advice, p.loaded.advice...)
 
 	own := p.loaded.draft

@@ -3,7 +3,6 @@ package agent
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -16,7 +15,7 @@ import (
 	"caucus/internal/terminal/describe"
 	"caucus/node"
 	"caucus/node/api"
-	"caucus/node/api/shell"
+	"caucus/node/consensus/wording"
 	"caucus/node/event"
 )
 
@@ -27,20 +26,20 @@ type screen struct {
 	restartCommand func(setting, value string) string // returns the command to restart with a changed setting; nil with "caucus up"
 	links          []identity.Link                    // the links of --join
 	before         *settings.Last                     // the node's last start; nil with "caucus up"
-	privacyNote    string                             // a note on what teammates learn; empty if the user has seen it
 	noData         bool                               // no table was given, so the model was trained on Iris
 	hasOwnTable    bool                               // a built-in model was trained on the user's file
 
-	alone   <-chan time.Time // fires after discoveryTimeout, to give advice if no teammate was found
-	tunnel  string
-	worth   api.Worth
-	link    string
-	notes   map[string]bool
-	events  *event.Reader
-	pending []api.Event // the events that wait to be printed
-	status  string      // the status line printed last; empty before the first
-	isIn    bool        // what that line has said
-	page    string      // the link to the web UI, as printed last
+	alone      <-chan time.Time // fires after discoveryTimeout, to give advice if no teammate was found
+	tunnel     string
+	worth      api.Worth
+	link       string
+	invitation string // as printed last
+	notes      map[string]bool
+	events     *event.Reader
+	pending    []api.Event // the events that wait to be printed
+	status     string      // the status line printed last; empty before the first
+	isIn       bool        // what that line has said
+	page       string      // the link to the web UI, as printed last
 }
 
 // joins reports whether this node joins or rejoins an existing team, so it need not print an invitation.
@@ -51,17 +50,23 @@ func (s *screen) joins() bool {
 // discoveryTimeout is how long finding teammates takes at most on a working network.
 const discoveryTimeout = 10 * time.Second
 
-// begin initializes the screen and prints commands to try next.
-func (s *screen) begin() *screen {
-	s.notes, s.alone = map[string]bool{}, time.After(discoveryTimeout)
+// follow makes the screen show a node that has just started, or another one. It does not repeat what it has said.
+func (s *screen) follow(n *node.Node, events *event.Reader) {
+	if s.notes == nil {
+		s.notes = map[string]bool{}
+	}
+	s.Node = n
+	s.events = events
+	s.alone = time.After(discoveryTimeout)
+	s.link = ""
+}
+
+// begin prints commands to try next.
+func (s *screen) begin() {
 	s.Terminal.Printf("Next steps: %s hints%s\n", terminal.Program(), describe.NodeFlag(s.URL()))
 	if !s.Card().IsIris() { // Iris is public
 		s.Terminal.Printf("What leaves this machine: %s privacy%s\n", terminal.Program(), describe.NodeFlag(s.URL()))
 	}
-	if s.privacyNote != "" && s.joins() {
-		s.Terminal.Say("Note: %s", s.privacyNote)
-	}
-	return s
 }
 
 // watch prints updates until ctx ends, the node fails or a change arrives. It waits for 0.5 s without a new status, so
@@ -137,18 +142,18 @@ func (s *screen) show(ctx context.Context) {
 	if !isFirst {
 		s.showStatus()
 	}
-	if news := s.newWorth(s.EnsembleGain()); news != nil && s.before != nil {
+	worth := s.EnsembleGain()
+	if worth.Choice != "" {
+		s.Terminal.Show(wording.Choice())
+	}
+	if news := s.newWorth(worth); news != nil && s.before != nil {
 		s.Terminal.Println()
 		for _, line := range news {
 			s.Terminal.Println(plain.Line(line))
 		}
 	}
-	if notes := s.newNotes(ctx); len(notes) > 0 {
-		s.Terminal.Println()
-		for _, note := range notes {
-			s.Terminal.Say("Note: %s", terminal.Lines(note))
-		}
-	}
+	s.showNotes(ctx)
+	s.Terminal.ShowHint()
 	if isFirst { // last, where the link is easy to find
 		s.showStatus()
 	}
@@ -191,7 +196,7 @@ func (s *screen) showStatus() {
 }
 
 // newWorth returns the lines to print about whether the team beats this node's model alone. The verdict is printed whenever
-// it changes, but the hints now.Advice and now.Choice only once.
+// it changes, but now.Advice only once.
 func (s *screen) newWorth(now api.Worth) (news []string) {
 	if now.State != api.Measured {
 		return nil
@@ -202,9 +207,6 @@ func (s *screen) newWorth(now api.Worth) (news []string) {
 		news = append(news, now.Advice)
 	}
 	s.worth.Advice = cmp.Or(now.Advice, s.worth.Advice)
-	if now.Choice != "" && s.worth.Choice == "" {
-		s.worth.Choice, news = now.Choice, append(news, now.Choice)
-	}
 	return news
 }
 
@@ -215,7 +217,9 @@ func (s *screen) showInvitation(ctx context.Context) {
 		return
 	}
 	team := s.Members(ctx)
-	if !s.joins() || s.link != "" || s.HandsOut() {
+	isWanted := !s.joins() || s.link != "" || s.HandsOut()
+	if isWanted && team.Invitation != s.invitation {
+		s.invitation = team.Invitation
 		who := "Teammates paste this to join:"
 		if strings.HasPrefix(link, "http://127.") {
 			who = "To join from another terminal of this machine, paste this:"
@@ -223,9 +227,6 @@ func (s *screen) showInvitation(ctx context.Context) {
 		s.Terminal.ShowLine(who, describe.JoinCommand(team.Invitation))
 		if hint := ownAppHint(team); hint != "" {
 			s.Terminal.Println(hint)
-		}
-		if s.privacyNote != "" && !s.joins() && s.link == "" {
-			s.Terminal.Say("Note: %s", s.privacyNote)
 		}
 		if team.InvitationNote != "" {
 			s.Terminal.Say("Note: %s", team.InvitationNote)
@@ -249,115 +250,4 @@ func ownAppHint(team api.Members) string {
 		return "For another app, replace --model with --upstream URL."
 	}
 	return "For another app, add --upstream URL."
-}
-
-// newNotes returns the notes about the team that have not been printed yet.
-func (s *screen) newNotes(ctx context.Context) []string {
-	adopting, _ := s.StillAdopting()
-	team := s.Members(ctx)
-	isAlone := len(team.Members) == 1
-	notes := s.teamLeft(team)
-	if team.Admin != nil {
-		notes = append(notes, describe.Admin(team))
-	}
-	if team.NewTable != "" {
-		notes = append(notes, team.NewTable+" Press Ctrl-C and run:\n  "+s.restartCommand("", ""))
-		team.Members, team.Differences = team.Members[:1], nil
-	} else if task := team.TeamTask; task != nil && s.noData {
-		notes = append(notes, s.teamTaskNotes(task)...)
-		if task.WholeTeam {
-			team.Members, team.Differences = team.Members[:1], nil
-		}
-	}
-	team = withoutMembers(team, adopting)
-	for _, note := range append(describe.MemberNotes(team), describe.FindingNotes(slices.DeleteFunc(team.Differences, s.wasPrinted))...) {
-		notes = append(notes, plain.Line(note))
-	}
-	if s.hasOwnTable && s.CanTakeTable() {
-		notes = append(notes, s.tableOffer())
-	}
-	if !s.joins() && isAlone {
-		if other := s.neighbour(); other != "" {
-			notes = append(notes, "Another node runs on this machine. To join it, press Ctrl-C and run: "+s.restartCommand("join", other))
-		}
-	}
-	return slices.DeleteFunc(notes, s.seen)
-}
-
-// teamTaskNotes tells a user without data which data the team needs, and how to add it.
-func (s *screen) teamTaskNotes(task *api.TeamTask) []string {
-	command := s.restartCommand("data", "YOUR.csv") + shell.Flag("label", cmp.Or(task.Target, "COLUMN"))
-	if task.Images {
-		command = s.restartCommand("data", "YOUR-PICTURES/")
-	}
-	notes := []string{fmt.Sprintf("%s\n%s\nTo vote, press Ctrl-C and run this with your own data:\n  %s", task.Problem, task.Bring, command)}
-	if task.URL != "" {
-		notes = append(notes, "Without a file, you can query your team at "+task.URL)
-	}
-	return notes
-}
-
-// withoutMembers returns team without the named teammates, and without the differences that concern only them.
-func withoutMembers(team api.Members, names []string) api.Members {
-	isOther := func(name string) bool { return !slices.Contains(names, name) }
-	team.Members = slices.DeleteFunc(team.Members, func(m api.Member) bool { return m.ID != team.Self && !isOther(m.Name) })
-	team.Differences = slices.DeleteFunc(team.Differences, func(d api.Difference) bool {
-		return len(d.Members) > 0 && !slices.ContainsFunc(d.Members, isOther)
-	})
-	return team
-}
-
-// tableOffer says how to swap the user's table for the handed-out one.
-func (s *screen) tableOffer() string {
-	link := "LINK-OF-YOUR-TEAM"
-	if len(s.links) > 0 {
-		link = s.links[0].String()
-	}
-	return "Your team hands out a table for its hidden test. To train on that table instead of yours, press Ctrl-C and run:\n  " +
-		s.restartCommand("data", "") + " --model auto" + shell.Flag("join", link) // the old --model may not suit that table
-}
-
-// teamLeft returns a note if a join link has moved this node out of its previous team.
-func (s *screen) teamLeft(team api.Members) []string {
-	if link, err := identity.ParseLink(team.JoinLink); err != nil || len(s.links) == 0 || len(team.Members) == 1 || *link.Token == s.before.Token {
-		return nil
-	}
-	var names []string
-	for _, old := range s.before.Teammates {
-		if slices.ContainsFunc(team.Members, func(m api.Member) bool { return m.ID == old.ID }) {
-			return nil
-		}
-		names = append(names, old.Name)
-	}
-	if len(names) == 0 {
-		return nil
-	}
-	return []string{fmt.Sprintf("This node has left the team of %s. To go back, use their join link", strings.Join(names[:min(3, len(names))], ", "))}
-}
-
-// neighbour returns the address of another node on this machine, or "".
-func (s *screen) neighbour() string {
-	running, _ := api.FindRunning(s.Machine) // ignore the error: the result is only used for a hint
-	for _, r := range running {
-		if r.URL != s.URL() {
-			return r.URL
-		}
-	}
-	return ""
-}
-
-// wasPrinted reports whether the warning d was printed before, and marks it as printed. Warnings about more than three members
-// count as the same even if the members differ.
-func (s *screen) wasPrinted(d api.Difference) bool {
-	if len(d.Members) > 3 {
-		return s.seen(fmt.Sprint(d.Kind, d.Columns))
-	}
-	return s.seen(fmt.Sprint(d.Kind, d.Columns, d.Members))
-}
-
-// seen records key, and reports whether it was recorded before.
-func (s *screen) seen(key string) bool {
-	printed := s.notes[key]
-	s.notes[key] = true
-	return printed
 }

@@ -35,7 +35,7 @@ func TestConsolePrintsEnsembleVerdictOnce(t *testing.T) {
 		{api.Worth{State: api.Measuring, Text: "wait"}, ""},
 		{api.Worth{State: api.Measured, Verdict: api.Unknown, Text: "83 %"}, ""},
 		{api.Worth{State: api.Measured, Verdict: api.Unknown, Text: "84 %"}, ""},
-		{api.Worth{State: api.Measured, Verdict: api.Unknown, Text: "82 %", Choice: "choose"}, "choose"},
+		{api.Worth{State: api.Measured, Verdict: api.Unknown, Text: "82 %", Choice: "choose"}, ""},
 		{api.Worth{State: api.Measured, Verdict: api.Unknown, Text: "82 %, so lend", Advice: "lend"}, "lend"},
 		{api.Worth{State: api.Measured, Verdict: api.Unknown, Text: "81 %, so lend", Advice: "lend"}, ""},
 		{api.Worth{State: api.Measured, Verdict: api.Better, Text: "93 %"}, "93 %"},

@@ -18,6 +18,7 @@ import (
 	"caucus/ml"
 	"caucus/node"
 	"caucus/node/model/lentpredictions"
+	"caucus/node/note"
 	"caucus/node/privacy"
 )
 
@@ -117,7 +118,7 @@ func (h *Host) showWhatLeaves(config node.Config) {
 		h.Terminal.Say("Note: your teammates get a copy of your %s. They may keep it, whatever you do later. %s", what, advice.StopLending)
 		h.Terminal.Say("%s", config.LentFileDisclosure())
 	case couldLend && cluster.HasMembers(config.Folder) && firstTime(config.Folder, "lending-told"):
-		h.Terminal.Say("Note: while your node is offline, it votes only if you lend its model. %s", advice.Lend)
+		h.Terminal.Show(note.Hint("while your node is offline, it votes only if you lend its model").WithFix(advice.Lend))
 	}
 	var names []string
 	for _, member := range config.Mailed {
@@ -128,8 +129,8 @@ func (h *Host) showWhatLeaves(config node.Config) {
 	if names != nil {
 		h.Terminal.Say("Members from files: %s.", phrase.Names(names))
 	}
-	if note := privacy.RareLabels(config.Table, config.MinRows); note != "" {
-		h.Terminal.Say("Note: %s", note)
+	if text := privacy.RareLabels(config.Table, config.MinRows); text != "" {
+		h.Terminal.Notes([]string{text})
 	}
 }
 

@@ -76,7 +76,7 @@ func (a *aggregation) voteOnFile(ctx context.Context, p *aggregate.Poll) error {
 // output says where the predictions go: to --save, or to standard output unless JSON or scores go there.
 func (a *aggregation) output(layout tablefile.Layout, hasScores bool) batch.File {
 	f := batch.File{Data: a.file, Save: a.save, Layout: layout}
-	f.Screen = batch.Screen{Say: say, Escaped: terminal.Data, Progress: func(string) func(float64) { return func(float64) {} }}
+	f.Screen = batch.Screen{Say: say, Show: show, Escaped: terminal.Data, Progress: func(string) func(float64) { return func(float64) {} }}
 	if a.save != "" {
 		f.Protected = protectedFiles([]string{a.file, a.given.Typed.Data})
 	} else if a.json || hasScores {

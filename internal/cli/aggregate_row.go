@@ -113,7 +113,7 @@ func printWarnings(p *aggregate.Poll) {
 		}
 	}
 	if needsProbe {
-		say("Note: to see a server's request and reply, run: %s probe URL", programName())
+		thisHost.Terminal.Hint("a server may be misread", "To see its request and reply, run: "+programName()+" probe URL")
 	}
 	// The user may have reached these nodes by mistake: "caucus up" listens on the ports that Flask apps often use.
 	if nodes != nil {

@@ -73,9 +73,15 @@ func run(ctx context.Context, args []string) int {
 	log.SetOutput(thisHost.Terminal.Log())
 	root := newRoot()
 	understood := false // set once the command line is parsed; any earlier error is a usage error
-	root.PersistentPreRun = func(*cobra.Command, []string) { understood = true }
+	root.PersistentPreRun = func(cmd *cobra.Command, _ []string) {
+		understood = true
+		if wantsAllHints(cmd) {
+			thisHost.Terminal.ShowAllHints()
+		}
+	}
 	root.SetArgs(normalizeArgs(args))
 	cmd, err := root.ExecuteContextC(ctx)
+	thisHost.Terminal.ShowHint()
 	if err == nil {
 		return 0
 	}
@@ -105,6 +111,15 @@ func run(ctx context.Context, args []string) int {
 		return terminal.ExitUsage
 	}
 	return code
+}
+
+// wantsAllHints reports whether the user has asked for details, by a flag or by the choice of command.
+func wantsAllHints(cmd *cobra.Command) bool {
+	isSet := func(flag string) bool {
+		on, _ := cmd.Flags().GetBool(flag) // false if the command lacks it
+		return on
+	}
+	return isSet("verbose") || isSet("json") || slices.Contains([]string{"doctor", "compare", "probe", "hints"}, cmd.Name())
 }
 
 // normalizeArgs puts a space before negative numbers, so that they are not read as flags. It also restores "--" where a
@@ -153,6 +168,7 @@ votes into one prediction.`,
 		hintsCommand(), asking(membersCommand), asking(monitorCommand), asking(roundsCommand), asking(compareCommand),
 		privacyCommand(), asking(doctorCommand), probeCommand())
 	add("more", "Other:", trainCommand(), exportCommand(), tableCommand(), asking(packCommand), versionCommand(), healthcheckCommand())
+	root.PersistentFlags().Bool("verbose", false, "Print all hints, not only the first")
 	root.AddCommand(saveExportCommand(), findNodeCommand())
 	root.SetHelpCommandGroupID("more")
 	root.SetCompletionCommandGroupID("more")
@@ -182,6 +198,17 @@ func withAdvice(cmd *cobra.Command, err error) error {
 		return fmt.Errorf("%w. To choose a node's address, run: %s serve --listen :8080", err, programName())
 	case "version", "v", "V":
 		return fmt.Errorf("%w. For the version, run: %s version", err, programName())
+	case "explain", "why":
+		return fmt.Errorf("%w. To explain a prediction, run: %s consensus --why VALUES", err, programName())
+	case "output", "out", "o":
+		if cmd.Flags().Lookup("save") != nil {
+			return fmt.Errorf("%w. To write a file, use --save FILE", err)
+		}
+	case "label", "data":
+		if cmd.Name() == "set" {
+			const text = "%w. For another table or target, stop the node, and run: %s serve FILE --label COLUMN"
+			return fmt.Errorf(text, err, programName())
+		}
 	case "upstream", "llm", "model", "model-file", "join":
 		return fmt.Errorf("%w. It is a flag of another command: %s serve --%s", err, programName(), unknown.GetSpecifiedName())
 	}
@@ -197,6 +224,8 @@ func withCommand(args []string, err error) error {
 	switch first := args[0]; {
 	case first == "status":
 		return fmt.Errorf("unknown command status. To list the team, run: %s members. To diagnose problems: %[1]s doctor", programName())
+	case first == "explain":
+		return fmt.Errorf("unknown command explain. To explain a prediction, run: %s consensus --why VALUES", programName())
 	case state.Exists(first) || isTableFile(first) || strings.Contains(first, "#join="):
 		return fmt.Errorf("a command is missing. To start a node, run: %s serve %s", programName(), strings.Join(words, " "))
 	}

@@ -21,7 +21,7 @@ import (
 
 func consensusCommand(a *asker) *cobra.Command {
 	var o api.Options
-	file := batch.File{Screen: batch.Screen{Say: say, Progress: thisHost.Terminal.Progress, Escaped: terminal.Data}}
+	file := batch.File{Screen: batch.Screen{Say: say, Show: show, Progress: thisHost.Terminal.Progress, Escaped: terminal.Data}}
 	cmd := &cobra.Command{
 		Use:     "consensus [MODEL] VALUES... | FILE.csv | IMAGE | FOLDER",
 		Aliases: []string{"ask"},
@@ -134,9 +134,21 @@ func answerFile(ctx context.Context, f batch.File, a *asker, o api.Options) erro
 		if err != nil {
 			return nil, err
 		}
+		omitStartNotes(ctx, c, f.Data)
 		return c, checkOptions(ctx, c, o)
 	}
 	return quorumError(f.Predict(ctx, connect, o), o)
+}
+
+// omitStartNotes keeps a command from repeating what the node said of a file when it started, if that is its own table.
+func omitStartNotes(ctx context.Context, c *api.Client, file string) {
+	if !c.IsLocal {
+		return
+	}
+	setup, _ := c.Setup(ctx) // without it, the notes are repeated
+	if own := setup.Settings.Data; own != nil && *own == filepath.Base(file) {
+		thisHost.Terminal.Omit(setup.Notes)
+	}
 }
 
 // showConsensus prints the prediction, and then how it came about.
@@ -156,7 +168,7 @@ func showConsensus(c api.Consensus) {
 		say("Low confidence: %s.", c.Doubt)
 	}
 	showWhy(c)
-	showNotes(c.Notes)
+	show(c.NoteList()...)
 }
 
 // showAnswer prints the label. It adds the target's name on a terminal, but not for scripts.
@@ -233,7 +245,7 @@ func predictCommand(a *asker) *cobra.Command {
 				if p.Abstain != "" {
 					say("%s abstains: %s", p.Name, p.Abstain)
 				}
-				showNotes(p.Notes)
+				show(p.NoteList()...)
 			})
 			if reply.Down {
 				return fmt.Errorf("the model server of %s is down: start it, and try again", reply.Name)

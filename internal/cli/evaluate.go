@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/internal/output"
+	"caucus/internal/phrase"
 	"caucus/internal/terminal"
 	"caucus/internal/terminal/describe"
 	"caucus/node/api"
@@ -155,15 +156,16 @@ func showEvaluation(e api.Evaluation, columns report.Columns, nodeURL string) {
 		printTable(os.Stdout, board.Cells())
 	}
 	sentences := slices.DeleteFunc(append([]string{e.Verdict}, board.Remarks...), func(s string) bool { return s == "" })
-	if e.Unasked != nil {
-		command := programName() + " evaluate " + quote(cmp.Or(e.File, "FILE.csv")) + describe.NodeFlag(nodeURL)
-		sentences = append(sentences, "To evaluate them too, by sending them your rows: "+command)
-	}
 	if e.Joint.Counted > 0 && len(sentences) > 0 {
 		fmt.Println()
 	}
 	for _, sentence := range sentences {
 		fmt.Println(clean(sentence))
 	}
-	showNotes(append(board.Missing, e.Notes...))
+	showNotes(board.Missing)
+	if e.Unasked != nil {
+		command := programName() + " evaluate " + quote(cmp.Or(e.File, "FILE.csv")) + describe.NodeFlag(nodeURL)
+		thisHost.Terminal.Hint("your rows were not sent to "+phrase.Few(e.Unasked), "To send them, and evaluate all: "+command)
+	}
+	show(e.NoteList()...)
 }

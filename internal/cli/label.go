@@ -35,6 +35,7 @@ func (a *labelledFile) table(ctx context.Context, c *api.Client) (test api.TestT
 		return test, err
 	}
 	test, notes, err := batch.Test{Path: a.file, Column: a.column, Sheet: a.sheet, Persisted: a.persisted}.Read(ctx, c, card)
+	omitStartNotes(ctx, c, a.file)
 	showNotes(notes)
 	return test, err
 }

@@ -22,7 +22,7 @@ func TestTheManualNamesOnlyCommandsAndFlagsThatExist(t *testing.T) {
 	)
 	root, project := newRoot(), os.DirFS("../..")
 	root.InitDefaultCompletionCmd()
-	hasFlag := func(cmd *cobra.Command, name string) bool { return name == "help" || cmd.Flags().Lookup(name) != nil }
+	hasFlag := func(cmd *cobra.Command, name string) bool { return name == "help" || cmd.Flag(name) != nil }
 	must(0, fs.WalkDir(project, ".", func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || !isPage.MatchString(path) {
 			return err

@@ -132,7 +132,7 @@ func showMemberNotes(team api.Members) {
 			fmt.Println(clean(m.Name + " is down: " + m.Reason))
 		}
 	}
-	showNotes(append(describe.MemberNotes(team), describe.FindingNotes(team.Differences)...))
+	show(append(describe.MemberNotes(team), describe.FindingNotes(team.Differences)...)...)
 	showTunnelProblem(team)
 	if team.JoinProblem != "" {
 		say("NOT joined: %s", team.JoinProblem)

@@ -36,14 +36,15 @@ func showNumber(c api.Consensus) {
 		say("%s", c.Summary) // says who is missing, and for whom a local copy of their model voted
 	}
 	showVotes(c)
-	if c.Counted > 2 && slices.ContainsFunc(c.Votes, func(v api.Vote) bool { return v.Outcome == api.OK && v.Weight < 0.1*v.Knows }) {
+	isUnmarked := func(v api.Vote) bool { return v.Outcome == api.OK && v.Weight < 0.1*v.Knows && v.UntrimmedWeight == 0 }
+	if c.Counted > 2 && slices.ContainsFunc(c.Votes, isUnmarked) {
 		say("The ensemble is a trimmed mean, so outlying predictions get little or no weight.")
 	}
 	if slices.ContainsFunc(c.Votes, func(v api.Vote) bool { return v.Lacks != nil }) && c.Doubt != "" && c.Anyone == nil {
 		say("Low confidence: %s.", c.Doubt)
 	}
 	showWhy(c)
-	showNotes(c.Notes)
+	show(c.NoteList()...)
 }
 
 // withInterval appends the prediction interval to a number. A label has no interval, and is returned unchanged.

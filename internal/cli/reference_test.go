@@ -53,6 +53,7 @@ func cliReference() string {
 			described[flagItem(f)] = settingsLink
 		}
 	}
+	page += "\n## Warnings and hints\n\n" + warningsAndHints
 	page += "\n## Common flags\n\nMost commands that query a running node take these flags:\n\n"
 	members, _, _ := root.Find([]string{"members"}) // it has no others
 	page += described.list(members, "[Common flags](#common-flags)")
@@ -61,6 +62,11 @@ func cliReference() string {
 	}
 	return page + fmt.Sprintf(exitCodes, terminal.ExitUsage, terminal.ExitNoQuorum, terminal.ExitNotJoined, terminal.ExitInterrupted)
 }
+
+const warningsAndHints = "A line that begins with `Note:` is a warning: the result may be wrong, or data leave or are lost. " +
+	"Anything else is a `Hint:`. A command prints all warnings, and at most one hint: the first that you can act on. " +
+	"With `--verbose` or `--json`, it prints all hints, as `doctor`, `compare`, `probe` and `hints` always do. " +
+	"Every command takes `--verbose`, and it is never saved.\n"
 
 const exitCodes = `## Exit codes
 

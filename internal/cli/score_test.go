@@ -103,7 +103,7 @@ func TestCheckFlagSavesLowConfidenceRows(t *testing.T) {
 			return api.ScoredTable{Header: header, Rows: all + four + three, Members: strings.Split("abcde", ""), Doubts: doubts, Differ: 2}
 		})
 		putFile(t, "new.csv", "x\n1\n2\n3\n")
-		if out := caucus(0, "consensus new.csv --save out.csv --check"); !strings.Contains(out, "1 confident, 2 with low confidence") || !strings.Contains(out, "2 of 3 rows (--for anyone)") {
+		if out := caucus(0, "consensus new.csv --save out.csv --check"); !strings.Contains(out, "1 confident, 2 with low confidence") || !strings.Contains(out, "Hint: the self weight changes 2 of these 3 predictions") {
 			t.Error(out)
 		}
 		wantFile(t, "out-to-check.csv", header+want)

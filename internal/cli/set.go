@@ -9,12 +9,12 @@ import (
 	"net/http"
 	"os"
 	"slices"
-	"strings"
 	"time"
 
 	"caucus/internal/agent"
 	"caucus/internal/cli/flags"
 	"caucus/internal/settings"
+	"caucus/internal/terminal"
 	"caucus/node/api"
 
 	"github.com/spf13/cobra"
@@ -35,8 +35,14 @@ Without flags, print the current settings and where each comes from.`,
   caucus set --model boost --lend`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			request := func(ctx context.Context, c *api.Client) (api.Setup, error) { return set(ctx, c, given.Typed) }
-			return ask(cmd, a, request, func(now api.Setup) { showSettings(now, given.Typed) })
+			var before api.Setup
+			request := func(ctx context.Context, c *api.Client) (now api.Setup, err error) {
+				if before, err = c.Setup(ctx); err != nil {
+					return before, err
+				}
+				return set(ctx, c, before, given.Typed)
+			}
+			return ask(cmd, a, request, func(now api.Setup) { showSettings(before, now, given.Typed) })
 		},
 	}
 	given.Declare(cmd.Flags(), settings.KeysOf("set")...)
@@ -46,11 +52,8 @@ Without flags, print the current settings and where each comes from.`,
 }
 
 // set changes a node's settings, if any are typed, and prints what is new about it.
-func set(ctx context.Context, c *api.Client, typed settings.Settings) (api.Setup, error) {
-	before, err := c.Setup(ctx)
+func set(ctx context.Context, c *api.Client, before api.Setup, typed settings.Settings) (api.Setup, error) {
 	switch {
-	case err != nil:
-		return before, err
 	case before.Values == nil:
 		return before, errors.New(cmp.Or(before.Fixed, "the node is too old for this command. Restart it with this version of Caucus"))
 	case typed.IsEmpty():
@@ -67,10 +70,13 @@ func set(ctx context.Context, c *api.Client, typed settings.Settings) (api.Setup
 		}
 		now, err = setWithProgress(ctx, c, typed, true)
 	}
-	if err == nil && !slices.Equal(now.About, before.About) {
-		say("%s", strings.Join(now.About, "\n"))
+	for _, about := range now.About {
+		if !slices.Contains(before.About, about) {
+			say("%s", terminal.Lines(about))
+		}
 	}
-	showNotes(slices.DeleteFunc(slices.Clone(now.Notes), func(note string) bool { return slices.Contains(before.Notes, note) }))
+	thisHost.Terminal.Omit(before.Notes)
+	show(api.Noted{Notes: now.Notes, NoteDetails: now.NoteDetails}.NoteList()...)
 	return now, err
 }
 
@@ -94,11 +100,11 @@ func setWithProgress(ctx context.Context, c *api.Client, typed settings.Settings
 	}
 }
 
-// showSettings prints the typed settings as the node has them now, or else all.
-func showSettings(now api.Setup, typed settings.Settings) {
+// showSettings prints the settings that were typed or have changed, or else all.
+func showSettings(before, now api.Setup, typed settings.Settings) {
 	rows := [][]string{{"SETTING", "SOURCE", "VALUE"}}
 	for _, v := range now.Values {
-		if typed.IsEmpty() || slices.Contains(typed.Keys(), settings.Key(v.Name)) {
+		if typed.IsEmpty() || slices.Contains(typed.Keys(), settings.Key(v.Name)) || !slices.Contains(before.Values, v) {
 			rows = append(rows, []string{v.Name, v.Source, v.Value})
 		}
 	}

@@ -15,12 +15,14 @@ import (
 
 func stopCommand() *cobra.Command {
 	var node string
+	var only bool
 	cmd := &cobra.Command{
 		Use:   "stop NAME",
 		Short: "Stop one of your nodes on this machine gracefully",
 		Long: `Stop one of your nodes, as Ctrl-C does. NAME is a name or address from
-"caucus ps". The nodes of "caucus up" stop together.`,
-		Example:    `  caucus stop ana-tree`,
+"caucus ps". The nodes of "caucus up" stop together, unless you add --only.`,
+		Example: `  caucus stop ana-tree
+  caucus stop randforest --only`,
 		SuggestFor: []string{"down", "kill"},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if node != "" {
@@ -29,14 +31,15 @@ func stopCommand() *cobra.Command {
 			if len(args) != 1 {
 				return usageError(`name one node to stop. "%s ps" lists them`, programName())
 			}
-			return stop(cmd.Context(), args[0])
+			return stop(cmd.Context(), args[0], only)
 		},
 	}
 	cmd.Flags().StringVar(&node, "node", "", "The node's `NAME`, in place of the argument")
+	cmd.Flags().BoolVar(&only, "only", false, `Stop only this node of "caucus up", so that the others carry on`)
 	return cmd
 }
 
-func stop(ctx context.Context, name string) error {
+func stop(ctx context.Context, name string, only bool) error {
 	running, err := findRunning(ctx, name)
 	if err != nil {
 		return err
@@ -48,12 +51,13 @@ func stop(ctx context.Context, name string) error {
 	if chosen.Folder == "" {
 		return fmt.Errorf("%s runs a release before 0.9.0. Press Ctrl-C in its terminal", chosen.Name)
 	}
-	if err := requestStop(ctx, chosen); err != nil {
+	stopsDemo := chosen.IsDemo && !only
+	if err := requestStop(ctx, chosen, chosen.IsDemo && only); err != nil {
 		return err
 	}
 	var names []string
 	for _, r := range slices.Backward(running) {
-		if r.URL != chosen.URL && !(r.IsDemo && r.PID == chosen.PID) {
+		if r.URL != chosen.URL && !(stopsDemo && r.IsDemo && r.PID == chosen.PID) {
 			continue
 		}
 		if err := awaitExit(ctx, r); err != nil {
@@ -61,7 +65,7 @@ func stop(ctx context.Context, name string) error {
 		}
 		names = append(names, r.Name)
 	}
-	if chosen.IsDemo {
+	if stopsDemo {
 		say("Stopped the demo: %s.", strings.Join(names, ", "))
 	} else {
 		say("Stopped %s.", chosen.Name)
@@ -70,12 +74,12 @@ func stop(ctx context.Context, name string) error {
 }
 
 // requestStop asks a node to stop. One that is busy with a change of settings replies late, and a suspended one never.
-func requestStop(ctx context.Context, r api.Running) error {
+func requestStop(ctx context.Context, r api.Running, only bool) error {
 	hint := time.AfterFunc(localReplyTime, func() {
 		say(`Waiting for %s (process %d) to respond. If Ctrl-Z has suspended it, run "fg" in its terminal.`, r.Name, r.PID)
 	})
 	defer hint.Stop()
-	return api.NewClient(r.URL, r.Password).Stop(ctx)
+	return api.NewClient(r.URL, r.Password).Stop(ctx, only)
 }
 
 // chooseRunning returns the one node with this name or address.

@@ -13,6 +13,7 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/api/shell"
+	"caucus/node/note"
 )
 
 // Short names for what nearly every command uses.
@@ -31,6 +32,7 @@ var (
 
 func say(format string, args ...any) { thisHost.Terminal.Say(format, args...) }
 func showNotes(notes []string)       { thisHost.Terminal.Notes(notes) }
+func show(notes ...note.Note)        { thisHost.Terminal.Show(notes...) }
 func showLine(what, text string)     { thisHost.Terminal.ShowLine(what, text) }
 
 // printTable prints rows with aligned columns.

@@ -9,6 +9,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/note"
 )
 
 // showVotes prints a table with each member's vote and the ensemble prediction. Reasons and missing features follow on lines
@@ -33,24 +34,37 @@ func showVotes(c api.Consensus) {
 			probability = percent(p)
 		}
 		if isWeighted && v.Outcome == api.OK {
-			weight = percent(v.Weight)
+			weight = weightOf(v)
 		}
 		rows = append(rows, []string{v.Name, model, prediction, probability, weight})
 	}
 	if isWeighted && isNumber(c) {
 		rows = append(rows, []string{"ensemble", "", answerOf(c), "", ""})
 	} else if isWeighted {
-		rows = append(rows, []string{"ensemble", "", c.Label, percent(c.Shares[c.Label]), ""})
+		probability := percent(c.Shares[c.Label])
+		if c.Uncalibrated > 0 {
+			probability += " (calibrated)"
+		}
+		rows = append(rows, []string{"ensemble", "", c.Label, probability, ""})
 	}
 	if len(c.Votes) > 0 {
 		printTable(os.Stderr, withoutEmptyColumns(rows))
 	}
 	if c.Uncalibrated > 0 {
-		say("The votes' weighted mean is %s, calibrated to %s.", percent(c.Uncalibrated), percent(c.Shares[c.Label]))
+		show(note.Hint("the votes' weighted mean is %s, calibrated to %s", percent(c.Uncalibrated), percent(c.Shares[c.Label])))
 	}
 	for _, remark := range voteRemarks(c) {
 		say("%s", remark)
 	}
+}
+
+// weightOf returns a vote's weight. In regression, the owner sees that before the trimmed mean, which would give members
+// that agree 0%, 0% and 100%.
+func weightOf(v api.Vote) string {
+	if v.IsTrimmed {
+		return percent(v.UntrimmedWeight) + " (trimmed)"
+	}
+	return percent(cmp.Or(v.UntrimmedWeight, v.Weight))
 }
 
 // outcomeText says in a word or two why a member did not vote.

@@ -73,7 +73,7 @@ func (r *weightsReport) show(w api.Weights) {
 		return
 	}
 	hasBoard := r.board.Joint.Counted > 0
-	repeatsBoard := hasBoard && w.Worth.Rows > 0 && w.Worth.Verdict == api.Unknown && w.Worth.Choice == ""
+	repeatsBoard := hasBoard && w.Worth.Rows > 0 && w.Worth.Verdict == api.Unknown
 	if !isAlone && !repeatsBoard {
 		showWorth(w.Worth)
 	}
@@ -88,13 +88,8 @@ func (r *weightsReport) show(w api.Weights) {
 	} else {
 		showWeights(w, r.about.Votes)
 	}
-	var notes []string
-	for _, note := range slices.Concat(r.about.Notes, w.Notes, r.nonVoters) {
-		if !slices.Contains(notes, note) && !slices.Contains(r.board.Notes, note) {
-			notes = append(notes, note)
-		}
-	}
-	showNotes(notes)
+	show(slices.Concat(r.about.NoteList(), w.NoteList())...)
+	showNotes(r.nonVoters)
 }
 
 // nonVoterNotes says why members are missing in the weights. It ignores an error, since the notes are not essential.
@@ -152,7 +147,7 @@ func weightAndSimilarity(m api.MemberWeight, votes []api.Vote) []string {
 	cells := []string{"-", "-"}
 	i := slices.IndexFunc(votes, func(v api.Vote) bool { return v.Node == m.Node && v.Outcome == api.OK })
 	if i >= 0 {
-		cells[0] = percent(votes[i].Weight)
+		cells[0] = weightOf(votes[i])
 	}
 	if i >= 0 && slices.ContainsFunc(votes, func(v api.Vote) bool { return v.Knows > 0 }) {
 		cells[1] = percent(votes[i].Knows)
@@ -189,7 +184,7 @@ func labelledScore(m api.MemberWeight) string {
 // moved.
 func showWeightChanges(before, after api.Weights) {
 	if len(after.Members) < 2 {
-		showNotes(after.Notes)
+		show(after.NoteList()...)
 		return
 	}
 	if after.Worth.State == api.Measuring {
@@ -213,7 +208,7 @@ func showWeightChanges(before, after api.Weights) {
 	}
 	fmt.Println()
 	printTable(os.Stdout, rows)
-	showNotes(after.Notes)
+	show(after.NoteList()...)
 }
 
 // errorCount returns the number of wrong classes among those that labelledScore shows.
@@ -226,6 +221,6 @@ func errorCount(m api.MemberWeight) int {
 
 func showWorth(w api.Worth) {
 	if w.Text != "" {
-		fmt.Printf("%s\n\n", strings.TrimSpace(clean(w.Text)+"\n"+clean(w.Choice)))
+		fmt.Printf("%s\n\n", clean(w.Text))
 	}
 }

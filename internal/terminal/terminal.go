@@ -15,6 +15,7 @@ import (
 	"caucus/internal/advice"
 	"caucus/internal/plain"
 	"caucus/node/api/shell"
+	"caucus/node/note"
 )
 
 // A Terminal is where one program prints.
@@ -23,18 +24,20 @@ type Terminal struct {
 	Interactive bool      // a user is at the keyboard; false in scripts
 
 	listener Listener
+	log      *noteLog
 }
 
 // A Listener receives a copy of the terminal's messages and progress, for the web page. Each function may be nil.
 type Listener struct {
-	Printed  func(message string)
+	Printed  func(message string)            // of Say
+	Noted    func(note.Note)                 // of Show, also if it is not printed
 	Advised  func(contained []advice.Advice) // the advice in those messages
 	Progress func(what string, part float64) // may be called by several goroutines
 }
 
 // New returns a terminal that prints data to out, and messages to err.
 func New(out, err io.Writer) *Terminal {
-	return &Terminal{Out: out, Err: err}
+	return &Terminal{Out: out, Err: err, log: &noteLog{said: map[string]bool{}}}
 }
 
 // Standard returns the terminal of this process.
@@ -95,13 +98,6 @@ func (t *Terminal) Say(format string, args ...any) {
 func (t *Terminal) Advised(contained []advice.Advice) {
 	if t.listener.Advised != nil {
 		t.listener.Advised(contained)
-	}
-}
-
-// Notes prints each note as a message with the prefix "Note:".
-func (t *Terminal) Notes(notes []string) {
-	for _, note := range notes {
-		t.Say("Note: %s", note)
 	}
 }
 

@@ -60,7 +60,7 @@ func TestStreetAddressesAreText(t *testing.T) {
 		_, notes := readLines(t, "address,x,label", rows, func(i int) string {
 			return fmt.Sprintf("%d %c%cview Way,%d.5,%d", 1+i%90, 'A'+i%26, 'a'+i/26, i, i%2)
 		})
-		if !strings.Contains(notes, "(unique in nearly every row): address") || strings.Count(notes, "address") > 1 {
+		if !strings.Contains(notes, "address (unique in nearly every row)") || strings.Count(notes, "address") > 1 {
 			t.Errorf("%d rows: %s", rows, notes)
 		}
 	}
@@ -70,7 +70,7 @@ func TestAColumnOfDashesIsNearlyEmpty(t *testing.T) {
 	_, notes := readLines(t, "dose,x,label", 300, func(i int) string {
 		return fmt.Sprintf("%s,%d.5,%d", map[bool]string{true: "5", false: "-"}[i == 0], i, i%2)
 	})
-	if !strings.Contains(notes, "(nearly empty): dose") {
+	if !strings.Contains(notes, "dose (nearly empty)") {
 		t.Error(notes)
 	}
 }

@@ -25,7 +25,8 @@ type Dataset struct {
 	Y       []int     // for each row, the index of its label
 	Numbers []float64 // the target of each row in a regression; Labels and Y are then nil
 	Columns []ml.Column
-	Notes   []string        // messages for the user: what was left out, and why
+	Notes   []string        // warnings for the user: what was guessed or left out, and why
+	Hints   []string        // what else was done with the table
 	Advice  []advice.Advice // the advice in Notes
 
 	Dropped  []string    // the columns of Options.Drop
@@ -107,6 +108,7 @@ func (t *Dataset) Keys() []uint64 {
 // A file is a parsed table whose target and features have not been chosen yet.
 type file struct {
 	*tablefile.Table
+	hints    []string
 	options  Options
 	id       *table.Column   // the column options.ID, which is never a feature; may be nil
 	unwanted []string        // the names of the columns of options.Drop
@@ -117,6 +119,8 @@ type file struct {
 	person    *table.Column // the column options.Person, which is never a feature; may be nil
 	personIDs []string      // its cells
 }
+
+func (f *file) hint(format string, a ...any) { f.hints = append(f.hints, fmt.Sprintf(format, a...)) }
 
 func (f *file) note(format string, a ...any) {
 	f.Notes, f.Advice = append(f.Notes, fmt.Sprintf(format, a...)), append(f.Advice, advice.In(a...)...)
@@ -162,7 +166,7 @@ func choose(rows *tablefile.Table, o Options) (*Dataset, error) {
 		return nil, err
 	}
 	if isIndex(f.Columns[0]) {
-		f.note("Not used as features (pandas RangeIndex): %s.", f.Columns[0].Name)
+		f.hint("Not used as a feature: %s (pandas RangeIndex).", f.Columns[0].Name)
 		f.Columns = f.Columns[1:]
 	}
 	if err := f.readTarget(t, label); err != nil {
@@ -198,12 +202,13 @@ func choose(rows *tablefile.Table, o Options) (*Dataset, error) {
 		f.note("All your rows have the class %s. You need teammates with other classes.", t.Labels[0])
 	}
 	t.Notes, t.Advice = f.Notes, f.Advice
+	t.Hints = f.hints
 	return t, nil
 }
 
 func (f *file) noteDates(t *Dataset) {
 	var dates []string
-	var notes phrase.ColumnNotes
+	var notes, hints phrase.ColumnNotes
 	for j, c := range t.Columns {
 		if len(c.Cycles) > 0 {
 			if note := utcNote(&c, t.cells[j]); note != "" {
@@ -221,12 +226,13 @@ func (f *file) noteDates(t *Dataset) {
 			dates = append(dates, c.Name)
 		} else {
 			text := ": the model uses the date, and also " + phrase.And(parts, 12) + "."
-			notes.Add(text, c.Name, c.Name+text)
+			hints.Add(text, c.Name, c.Name+text)
 		}
 	}
 	f.Notes = append(f.Notes, notes.Texts()...)
+	f.hints = append(f.hints, hints.Texts()...)
 	if len(dates) > 0 {
-		f.note("Dates are encoded as days since 1970: %s.", phrase.And(dates, 12))
+		f.hint("Dates are encoded as days since 1970: %s.", phrase.And(dates, 12))
 	}
 }
 

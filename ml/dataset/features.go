@@ -63,9 +63,13 @@ func (f *file) selectFeatures(t *Dataset) {
 		f.keepUnique(t, out, func(c *table.Column) bool { return c.Texts == nil && known(c) > 1 && numbering(c) != "" })
 	}
 	maps.DeleteFunc(out, func(_ string, names []string) bool { return len(names) == 0 })
+	var unused []string
 	for _, why := range slices.Sorted(maps.Keys(out)) {
 		reason := strings.Replace(why, exampleMark, fmt.Sprintf("%.40q", examples[why]), 1)
-		f.note("Not used as features (%s): %s.", reason, phrase.And(out[why], 12))
+		unused = append(unused, fmt.Sprintf("%s (%s)", phrase.And(out[why], 12), reason))
+	}
+	if unused != nil {
+		f.note("Not used as features: %s.", strings.Join(unused, "; "))
 	}
 	var notes phrase.ColumnNotes
 	if t.Numbers != nil {

@@ -39,7 +39,7 @@ func (f *file) groupRows(t *Dataset) []int32 {
 	}
 	units, copies := rowmatch.Duplicates(t.Len(), t.cells, answers, slices.ContainsFunc(t.Columns, ml.Column.IsFreeText))
 	if units != nil {
-		f.note("%d of %d rows are duplicates. Cross-validation keeps them in the same fold.", copies, t.Len())
+		f.hint("%d of %d rows are duplicates. Cross-validation keeps them in the same fold.", copies, t.Len())
 	}
 	if t.StatesPersons {
 		return JoinPersons(t.Persons, units)

@@ -53,7 +53,7 @@ func (f *file) setStatedPersons(t *Dataset, target *table.Column) error {
 	t.StatesPersons = true
 	t.PersonColumn = name
 	t.setKnownPersons(persons, func(row int) string { return f.personIDs[row] })
-	f.note("%s has %d persons. Each stays in one fold, and no centroid is one person's.", name, count)
+	f.hint("%s has %d persons. Each stays in one fold, and no centroid is one person's.", name, count)
 	return nil
 }
 

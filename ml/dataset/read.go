@@ -102,6 +102,6 @@ func Iris() *Dataset {
 	if err != nil {
 		panic(err) // the file is part of the program
 	}
-	t.Notes, t.Advice = nil, nil
+	t.Notes, t.Hints, t.Advice = nil, nil, nil
 	return t
 }

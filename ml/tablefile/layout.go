@@ -63,7 +63,8 @@ type Reader struct {
 	skipped   []string // first cell of each line skipped between the header and the data
 	firstRow  []string // of a file without a header
 	notes     []string
-	advice    []advice.Advice // the advice in notes
+	advice    []advice.Advice          // the advice in notes
+	blocks    map[string]*skippedBlock // by their place
 
 	legacyHeader []string // see LegacyNames
 }

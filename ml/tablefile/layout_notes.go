@@ -1,6 +1,7 @@
 package tablefile
 
 import (
+	"fmt"
 	"io"
 	"regexp"
 	"slices"
@@ -88,11 +89,31 @@ func (t *Reader) isSparse() bool {
 	return sparse.MatchString(strings.Join(cells, " ")) && !table.IsDate(cells[len(cells)-1])
 }
 
-// leftOut tells the user that a line was skipped, unless it is a Markdown code fence or Excel's "sep=" line.
+// A skippedBlock is the lines that were skipped in one place.
+type skippedBlock struct {
+	note  int // its index in Reader.notes
+	first string
+	lines int
+}
+
+// leftOut tells the user that a line was skipped, unless it is a Markdown code fence or Excel's "sep=" line. All lines in
+// one place share a note.
 func (t *Reader) leftOut(where string, cells []string) {
-	if text := strings.Join(Filled(cells), " "); text != "" && !strings.HasPrefix(text, "```") && !strings.HasPrefix(text, "sep=") {
-		t.note("Skipped (%s): %.100q.", where, text)
+	text := strings.Join(Filled(cells), " ")
+	if text == "" || strings.HasPrefix(text, "```") || strings.HasPrefix(text, "sep=") {
+		return
 	}
+	block := t.blocks[where]
+	if block == nil {
+		if t.blocks == nil {
+			t.blocks = map[string]*skippedBlock{}
+		}
+		t.blocks[where] = &skippedBlock{note: len(t.notes), first: text, lines: 1}
+		t.notes = append(t.notes, fmt.Sprintf("Skipped (%s): %.100q.", where, text))
+		return
+	}
+	block.lines++
+	t.notes[block.note] = fmt.Sprintf("Skipped (%s): %d lines, from %.100q.", where, block.lines, block.first)
 }
 
 // IsEmpty reports whether all cells are blank.

@@ -38,7 +38,7 @@ func TestRealWorldFileLayoutsAreRead(t *testing.T) {
 		note                     string
 	}{
 		{"title-line.csv", "age|score|region|renewed", "20|1.1|north|no", "26|5.07|east|yes", 24, "Renewals 2025"},
-		{"comment-lines.csv", "age|score|region|renewed", "20|1.1|north|no", "26|5.07|east|yes", 24, "# age in years"},
+		{"comment-lines.csv", "age|score|region|renewed", "20|1.1|north|no", "26|5.07|east|yes", 24, `2 lines, from "# made by the shop`},
 		{"excel-separator-line.csv", "age|score|region|renewed", "20|1,1|north|no", "26|5,07|east|yes", 24, ""},
 		{"code-fence.csv", "town|score|renewed", "Gdynia|6.7|yes", "Gdynia|6.2|yes", 24, ""},
 		{"each-line-in-quotes.csv", "age|score|region|renewed", "20|1.1|north|no", "26|5.07|east|yes", 24, ""},

@@ -102,7 +102,7 @@ type Prediction struct {
 	Name          string             `json:"name" description:"name of the member"`
 	Abstain       string             `json:"abstain,omitempty" description:"why the model made no prediction"`
 	Down          bool               `json:"down,omitempty" description:"the model abstains because its model server is down (since 0.8.0)"`
-	Notes         []string           `json:"notes,omitempty" description:"warnings about the input, such as an unknown category or feature"`
+	Noted
 }
 
 // Predictions is the output of one model for many rows.
@@ -113,7 +113,7 @@ type Predictions struct {
 	Probabilities [][]float64 `json:"probabilities,omitempty" description:"per row: probabilities in the order of classes; null if the model abstains"`
 	Model         string      `json:"model" description:"model type, such as randforest"`
 	Name          string      `json:"name" description:"name of the member"`
-	Notes         []string    `json:"notes,omitempty" description:"warnings about the input, such as an unknown category or feature"`
+	Noted
 }
 
 // Consensus is the ensemble prediction for one row.
@@ -141,9 +141,9 @@ type Consensus struct {
 	Expert     string             `json:"expert,omitempty" description:"name of an offline member that has most of the training rows similar to this one"`
 	Because    string             `json:"because,omitempty" description:"with the option why: the explanation as a sentence"`
 	Why        []Reason           `json:"why,omitempty" description:"with the option why: the prediction if only one feature had another value, the largest change first"`
-	Notes      []string           `json:"notes,omitempty" description:"warnings about the input or the team"`
-	Round      string             `json:"round" description:"id of this request, as in GET /rounds and POST /labels"`
-	ElapsedMS  float64            `json:"elapsed_ms" description:"duration of the vote in milliseconds"`
+	Noted
+	Round     string  `json:"round" description:"id of this request, as in GET /rounds and POST /labels"`
+	ElapsedMS float64 `json:"elapsed_ms" description:"duration of the vote in milliseconds"`
 
 	Uncalibrated float64 `json:"uncalibrated,omitempty" description:"the votes' weighted mean probability of the predicted class, if calibration changes its whole percentage (since 0.9.0)"`
 
@@ -171,6 +171,9 @@ type Vote struct {
 	Skipped       bool               `json:"skipped,omitempty" description:"the node stopped waiting, because the member missed the timeout of an earlier request (since 0.9.0)"`
 	Copy          time.Time          `json:"copy,omitzero" description:"if a lent model voted for the member: when it was lent"`
 	MS            float64            `json:"ms,omitempty" description:"latency of the vote in milliseconds"`
+
+	UntrimmedWeight float64 `json:"untrimmed_weight,omitempty" description:"regression: the vote's weight before the trimmed mean; needs the password (since 0.11.0)"`
+	IsTrimmed       bool    `json:"trimmed,omitempty" description:"regression: the trimmed mean has cut most of untrimmed_weight; needs the password (since 0.11.0)"`
 }
 
 // Batch is the ensemble prediction for many rows.
@@ -186,9 +189,9 @@ type Batch struct {
 	NotJoined bool        `json:"not_joined,omitempty" description:"the node has failed to join its team; the first note says so (since 0.7.0)"`
 	Votes     []BatchVote `json:"votes" nullable:"false" description:"each invited member's predictions, or why it gave none"`
 	Missing   []string    `json:"missing,omitempty" description:"names of offline teammates whose votes are missing"`
-	Notes     []string    `json:"notes,omitempty" description:"warnings about the input or the team"`
-	Round     string      `json:"round" description:"id of this request"`
-	ElapsedMS float64     `json:"elapsed_ms" description:"duration of the vote in milliseconds"`
+	Noted
+	Round     string  `json:"round" description:"id of this request"`
+	ElapsedMS float64 `json:"elapsed_ms" description:"duration of the vote in milliseconds"`
 
 	WeightsPending bool `json:"weights_pending,omitempty" description:"the learned weights were not ready, so the same request may give other predictions later; a note says so (since 0.8.0)"`
 

@@ -147,9 +147,13 @@ func (c *Client) Retire(ctx context.Context, nameOrID string) (Removed, error) {
 	return call[Removed](ctx, c, http.MethodPost, "/members/"+url.PathEscape(nameOrID)+"/retire", nil)
 }
 
-// Stop begins a graceful shutdown of the node.
-func (c *Client) Stop(ctx context.Context) error {
-	_, err := c.do(ctx, http.MethodPost, "/stop", nil)
+// Stop begins a graceful shutdown of the node. With only, the other nodes of its demo carry on.
+func (c *Client) Stop(ctx context.Context, only bool) error {
+	path := "/stop"
+	if only {
+		path = "/stop/only"
+	}
+	_, err := c.do(ctx, http.MethodPost, path, nil)
 	return err
 }
 

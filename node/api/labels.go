@@ -35,7 +35,7 @@ type Weights struct {
 	Members []MemberWeight `json:"members" nullable:"false" description:"the weight and score of each voting member"`
 	Worth   Worth          `json:"worth,omitzero" description:"whether the ensemble beats this node's own model on this node's rows"`
 
-	Notes []string `json:"notes,omitempty" description:"warnings about the team and the settings, such as who is muted, with the evidence (since 0.9.0)"`
+	Noted
 
 	Advice []advice.Advice `json:"advice,omitempty" description:"the advice in notes, for clients that word it themselves (since 0.10.0)"`
 }

@@ -2,8 +2,10 @@ package api
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
+
+	"caucus/internal/advice"
+	"caucus/node/note"
 )
 
 // Evaluation is the leaderboard: the scores of each member and of the ensemble. It is the reply of GET and POST /evaluate.
@@ -22,9 +24,11 @@ type Evaluation struct {
 	Classes   []string `json:"classes" description:"the classes, in the order of the confusion matrix"`
 	Confusion [][]int  `json:"confusion" description:"the ensemble's confusion matrix, indexed by true class and then by predicted class"`
 	Sure      []Sure   `json:"sure" description:"the ensemble's calibration curve"`
-	Notes     []string `json:"notes,omitempty" description:"caveats about the scores"`
+	Noted
 
 	Findings []EvaluationFinding `json:"findings,omitempty" description:"the verdict and notes in machine-readable form (since 0.6.0)"`
+
+	Advice []advice.Advice `json:"advice,omitempty" description:"the advice in verdict, for clients that word it themselves (since 0.11.0)"`
 
 	ConfusionAnyone [][]int `json:"confusion_anyone,omitempty" description:"the confusion matrix without self weight, if it differs (since 0.7.0)"`
 
@@ -138,8 +142,5 @@ func (e Evaluation) HasTeam() bool {
 
 // Count formats a row count. For privacy, one below MinRows becomes "fewer than N", except 0, which exposes no row.
 func (e Evaluation) Count(rows int) string {
-	if rows > 0 && rows < e.MinRows {
-		return fmt.Sprint("fewer than ", e.MinRows)
-	}
-	return fmt.Sprint(rows)
+	return note.Few(rows, e.MinRows)
 }

@@ -60,6 +60,8 @@ type Setup struct {
 	Advice     []advice.Advice `json:"advice,omitempty" description:"The advice in about and notes, for clients that word it themselves."`
 	TableEdits string          `json:"table_edits,omitempty" description:"What the last change did to the handed-out table and its hidden test."`
 
+	NoteDetails []NoteDetail `json:"note_details,omitempty" description:"more about each of notes, by index (since 0.11.0)"`
+
 	Values     []SettingValue `json:"values,omitempty" description:"the settings as flags, with their sources (since 0.10.0)"`
 	NotDropped []string       `json:"not_dropped,omitempty" description:"the names in drop that the table lacks (since 0.10.0)"`
 	RowOrder   string         `json:"row_order,omitempty" description:"the warning in about that consecutive rows are alike (since 0.10.0)"`
@@ -120,6 +122,8 @@ type Preview struct {
 	Unused   []string     `json:"unused" description:"columns that Caucus drops automatically"`
 	Notes    []string     `json:"notes" description:"remarks on how the file was read"`
 	Problem  string       `json:"problem" description:"why no model can be trained with these settings; empty if one can"`
+
+	NoteDetails []NoteDetail `json:"note_details,omitempty" description:"more about each of notes, by index (since 0.11.0)"`
 
 	Advice []advice.Advice `json:"advice,omitempty" description:"The advice in notes and problem, for clients that word it themselves."`
 }

@@ -76,10 +76,10 @@ type ScoredTable struct {
 	Sure    string      `json:"sure,omitempty" enum:"sure,plus_minus" description:"name of the confidence column; sure: probability of the class; plus_minus: half the prediction interval"`
 	Votes   []BatchVote `json:"votes" description:"whether each member voted, or why not; the predictions are in rows"`
 	Missing []string    `json:"missing,omitempty" description:"names of offline teammates whose votes are missing"`
-	Notes   []string    `json:"notes,omitempty" description:"warnings about the input or the team"`
-	Number  bool        `json:"number,omitempty" description:"the task is regression"`
-	Doubts  []Doubt     `json:"doubts" description:"the low-confidence rows, in the order of the table; absent before 0.3.0"`
-	Differ  int         `json:"differ,omitempty" description:"number of rows whose prediction would differ without self weight"`
+	Noted
+	Number bool    `json:"number,omitempty" description:"the task is regression"`
+	Doubts []Doubt `json:"doubts" description:"the low-confidence rows, in the order of the table; absent before 0.3.0"`
+	Differ int     `json:"differ,omitempty" description:"number of rows whose prediction would differ without self weight"`
 
 	Preview *TablePreview `json:"preview,omitempty" description:"some rows for display, if requested (since 0.10.0)"`
 }

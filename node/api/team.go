@@ -95,8 +95,8 @@ type Member struct {
 	CopyOf   string    `json:"copy_of,omitempty" description:"name of a member with the same model type, training data and predictions; copies share one vote"`
 	Copy     time.Time `json:"copy,omitzero" description:"when the member lent its model to this node"`
 	Measured int       `json:"measured,omitempty" description:"number of members that have scored its model on their own rows"`
-	Notes    []string  `json:"notes,omitempty" description:"warnings about the member"`
-	MS       float64   `json:"ms,omitempty" description:"latency of its last vote in milliseconds"`
+	Noted
+	MS float64 `json:"ms,omitempty" description:"latency of its last vote in milliseconds"`
 
 	FromFile    bool `json:"from_file,omitempty" description:"its model comes from an exported model file (--with); the state is then offline (since 0.7.0)"`
 	LentAnswers int  `json:"lent_answers,omitempty" description:"it lends no model, but predictions for this many rows (since 0.7.0)"`

@@ -33,7 +33,7 @@ const (
 type Worth struct {
 	State      string  `json:"state" enum:"measuring,measured,not measured" description:"whether the comparison is done; if it is not possible, text says why"`
 	Verdict    string  `json:"verdict,omitempty" enum:"better,worse,unknown" description:"the ensemble without self weight against this node's model; unknown: no difference at 95% confidence"`
-	Choice     string  `json:"choice,omitempty" description:"a hint to choose between for=me and for=anyone; absent if that hardly matters"`
+	Choice     string  `json:"choice,omitempty" description:"a hint at for=anyone; absent if that hardly matters, or the node has the setting for"`
 	Advice     string  `json:"advice,omitempty" description:"a hint to ask teammates to lend their models"`
 	Text       string  `json:"text" description:"the whole result as sentences"`
 	SelfWeight float64 `json:"own_part" description:"self weight: the share of a prediction reserved for this node's vote, from 0 to 1"`

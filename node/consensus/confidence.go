@@ -2,187 +2,226 @@ package consensus
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 
-	"caucus/internal/phrase"
-	"caucus/ml"
+	"gonum.org/v1/gonum/floats"
+
 	"caucus/node/api"
 	"caucus/node/team"
 	"caucus/node/vote"
 	"caucus/node/vote/weight"
 )
 
-// doubt returns why the prediction for a row is uncertain, or "" if it is clear. Every "clear" flag in a reply comes from here.
-func (r *Round) doubt(row int, t tally) string {
-	if doubt := r.doubtAboutVotes(row, t); doubt != "" {
-		return doubt
-	}
-	return r.heaviestVoterDoubt(t)
+// A Doubt is the first fact that keeps a prediction from being clear.
+type Doubt struct {
+	Cause    Cause
+	Voters   []int    // whom it concerns, as indexes into Round.Voters
+	Features []string // for KeyFeatureMissing, one for each voter that relies on it
 }
 
-// doubtAboutVotes returns what makes the votes on a row inconclusive, or "".
-func (r *Round) doubtAboutVotes(row int, t tally) string {
-	switch loss := r.missingColumnsDoubt(row, t); {
-	case t.counted == 0:
-		return "nobody voted"
-	case r.isMinorityOf(r.expected() + r.justGone):
-		return "too few members voted"
-	case r.skippedDoubt(row) != "":
-		return r.skippedDoubt(row)
-	case r.rangeDoubt(row) != "":
-		return r.rangeDoubt(row)
-	case loss != "":
-		return loss
-	case !slices.ContainsFunc(r.voters, func(v voter) bool { return v.voted(row) && v.ballots[row].MissingShare < 1-weight.Negligible }):
-		return "no voter got a value that it knows"
-	case r.expert != "":
-		return "the member trained on the most similar rows is missing"
-	case len(r.Labels) == 0:
-		return r.doubtAboutNumber(row, t)
-	case t.Label != t.anyone.Label:
-		return "for anyone's rows, the ensemble predicts " + r.Labels[t.anyone.Label]
-	case !slices.ContainsFunc(r.voters, func(v voter) bool { return v.voted(row) && r.Labels[t.Label] != onlyLabel(v) }):
-		return "the voters were trained on no other class"
-	}
-	against := r.dissenters(row, t, func(b vote.Ballot) bool { return b.Label != t.Label })
-	share := roundToPercent(t.confidence())
-	if share >= api.MinClearShare {
-		return against
-	}
-	text := fmt.Sprintf("the probability is only %.0f%%", 100*share)
-	if r.options.Method == api.Majority {
-		text = fmt.Sprintf("it has only %.0f%% of the votes", 100*share)
-	}
-	if against != "" {
-		text += ", and " + against
-	}
-	return text
+// A Cause is a kind of Doubt.
+type Cause int
+
+// The causes, in the order in which they are checked.
+const (
+	NoDoubt             Cause = iota
+	NoVotes                   // nobody voted
+	TooFewVotes               // at most half of the team answered
+	SkippedVotes              // slow members were skipped, and could change the prediction
+	Implausible               // a feature is far outside every known training range
+	KeyFeatureMissing         // voters with half of the weight or more lack a feature that they rely on
+	NoKnownValue              // no voter got a value that it knows
+	ExpertOffline             // see Round.Expert
+	Extrapolation             // the row is outside the training range of the heaviest voter
+	SelfWeightDecides         // the prediction differs for anyone's rows
+	OnlyOneClass              // the voters were trained on no other class
+	LowProbability            // Voters are those who dissent, if any
+	FarApart                  // the predicted numbers differ much
+	UnknownError              // a predicted number has no interval
+	Dissent                   // members with a fair weight predict something else
+	LeaderMuted               // the heaviest voter is muted, since the others did not vote
+	LeaderIgnoresInput        // the heaviest voter always predicts the same
+	LeaderTargetDoubted       // the heaviest voter may have swapped classes, or another unit
+)
+
+// An assessment finds the Doubt about a counted row.
+type assessment struct {
+	round *Round
+	*Result
 }
 
-func onlyLabel(v voter) string {
-	if len(v.LabelIndexes) != 1 {
+func (a assessment) doubt() Doubt {
+	if d := a.aboutInput(); d.Cause != NoDoubt {
+		return d
+	}
+	aboutVotes := a.aboutClass
+	if len(a.round.View.Labels) == 0 {
+		aboutVotes = a.aboutNumber
+	}
+	if d := aboutVotes(); d.Cause != NoDoubt {
+		return d
+	}
+	return a.aboutLeader()
+}
+
+// aboutInput checks who voted, and what they were given.
+func (a assessment) aboutInput() Doubt {
+	r := a.round
+	switch {
+	case a.Counted == 0:
+		return Doubt{Cause: NoVotes}
+	case r.isMinorityOf(r.Expected() + r.Away.JustGone):
+		return Doubt{Cause: TooFewVotes}
+	case slices.ContainsFunc(r.Voters, func(v Voter) bool { return v.Skipped }) && !r.decided(a.Row):
+		return Doubt{Cause: SkippedVotes}
+	}
+	if name := a.implausibleFeature(); name != "" {
+		return Doubt{Cause: Implausible, Features: []string{name}}
+	}
+	if names := a.missingKeyFeatures(); names != nil {
+		return Doubt{Cause: KeyFeatureMissing, Features: names}
+	}
+	knowsValue := func(v Voter) bool { return v.Voted(a.Row) && v.Ballots[a.Row].MissingShare < 1-weight.Negligible }
+	switch {
+	case !slices.ContainsFunc(r.Voters, knowsValue):
+		return Doubt{Cause: NoKnownValue}
+	case r.Expert != "":
+		return Doubt{Cause: ExpertOffline}
+	}
+	return Doubt{}
+}
+
+func (a assessment) aboutClass() Doubt {
+	class := a.round.View.Labels[a.Label]
+	knowsOtherClass := func(v Voter) bool {
+		return v.Voted(a.Row) && (len(v.LabelIndexes) != 1 || v.Classes[v.LabelIndexes[0]] != class)
+	}
+	switch {
+	case a.Label != a.Anyone.Label:
+		return Doubt{Cause: SelfWeightDecides}
+	case !slices.ContainsFunc(a.round.Voters, knowsOtherClass):
+		return Doubt{Cause: OnlyOneClass}
+	}
+	d := a.dissent(func(b *vote.Ballot) bool { return b.Label != a.Label })
+	if math.Round(100*a.Confidence())/100 < api.MinClearShare {
+		d.Cause = LowProbability
+	}
+	return d
+}
+
+func (a assessment) aboutNumber() Doubt {
+	if leader, ok := a.round.Extrapolates(*a.Result); ok {
+		return Doubt{Cause: Extrapolation, Voters: []int{leader}}
+	}
+	switch {
+	case a.round.Options.For != api.ForMe && a.DiffersForAnyone():
+		return Doubt{Cause: SelfWeightDecides}
+	case a.Agreement < api.MinClearAgreement:
+		return Doubt{Cause: FarApart}
+	case a.round.HasUnknownError(*a.Result):
+		return Doubt{Cause: UnknownError}
+	}
+	return a.dissent(func(b *vote.Ballot) bool { return a.Margin > 0 && math.Abs(b.Number-a.Number) > a.Margin })
+}
+
+// dissent finds the members that disagree with the prediction and have at least half of the average weight.
+func (a assessment) dissent(disagrees func(*vote.Ballot) bool) (d Doubt) {
+	for i := range a.round.Voters {
+		if a.VoterWeights[i] >= 0.5/float64(a.Counted) && disagrees(&a.round.Voters[i].Ballots[a.Row]) {
+			d.Cause = Dissent
+			d.Voters = append(d.Voters, i)
+		}
+	}
+	return d
+}
+
+// aboutLeader checks whether the vote with the most weight may be meaningless. Equal weights have several such votes.
+func (a assessment) aboutLeader() Doubt {
+	most := floats.Max(a.VoterWeights)
+	for i := range a.round.Voters {
+		switch v := &a.round.Voters[i]; {
+		case a.VoterWeights[i] < most || a.VoterWeights[i] == 0:
+		case a.round.IsMuted(v.Member):
+			return Doubt{Cause: LeaderMuted, Voters: []int{i}}
+		case v.IgnoresInput:
+			return Doubt{Cause: LeaderIgnoresInput, Voters: []int{i}}
+		case a.isTargetDoubted(i):
+			return Doubt{Cause: LeaderTargetDoubted, Voters: []int{i}}
+		}
+	}
+	return Doubt{}
+}
+
+// isTargetDoubted reports whether a voter's classes or unit are in doubt. With --for me, this node's own never are.
+func (a assessment) isTargetDoubted(voter int) bool {
+	view := a.round.View
+	if voter == 0 {
+		return view.OwnValidation.TableDoubt != "" && a.round.Options.For != api.ForMe
+	}
+	m := view.Voters[voter]
+	isAboutTarget := func(d api.Difference) bool { return d.Kind == api.InAnswer && slices.Contains(d.Members, m.Name) }
+	return !m.IsTrusted && (m.Mismatch.Text != "" || slices.ContainsFunc(view.Findings(), isAboutTarget))
+}
+
+// missingKeyFeatures returns the important feature that each voter lacks, or nil if those voters have less than half of
+// the weight.
+func (a assessment) missingKeyFeatures() (names []string) {
+	share := 0.0
+	for i := range a.round.Voters {
+		if name := a.missingKeyFeature(&a.round.Voters[i]); name != "" && a.VoterWeights[i] > 0 {
+			share += a.VoterWeights[i]
+			names = append(names, name)
+		}
+	}
+	if share < 0.5 {
+		return nil
+	}
+	return names
+}
+
+// missingKeyFeature returns a feature that v's model relies on and the row lacks, or "". If that was never measured, as
+// for a notebook, the model is taken to rely on those of its features that a teammate's does.
+func (a assessment) missingKeyFeature(v *Voter) string {
+	suffers := func(v *Voter) bool { return v.LacksKeyColumn && v.Ballots[a.Row].MissingLoss > 0 }
+	switch {
+	case suffers(v):
+		return v.Lacks[0]
+	case len(v.Lacks) == 0 || v.Facts.KnowsReliance():
 		return ""
 	}
-	return v.Classes[v.LabelIndexes[0]]
-}
-
-func (r *Round) doubtAboutNumber(row int, t tally) string {
-	switch {
-	case r.extrapolatingVoter(row, t) != nil:
-		return "the row is outside the training range of " + r.extrapolatingVoter(row, t).Name
-	case r.options.For != api.ForMe && r.anyone(t) != nil:
-		return "for anyone's rows, the ensemble predicts " + ml.Thousands(r.anyone(t).Label)
-	case t.Agreement < api.MinClearAgreement:
-		return "the members' predictions are far apart"
-	case r.hasUnknownError(row, t):
-		return "its error has not been measured"
-	}
-	return r.dissenters(row, t, func(b vote.Ballot) bool { return t.Margin > 0 && math.Abs(b.Number-t.Number) > t.Margin })
-}
-
-// hasUnknownError reports whether a predicted number has no interval, and not because its models are exact.
-func (r *Round) hasUnknownError(row int, t tally) bool {
-	isExact := func(v voter) bool {
-		isMeasured := v.voted(row) && (v.Number.Error > 0 || v.Tested > 0)
-		return isMeasured && v.ballots[row].Margin == 0
-	}
-	return len(r.Labels) == 0 && t.counted > 0 && t.Margin == 0 && !slices.ContainsFunc(r.voters, isExact)
-}
-
-// intervalNote says how to get a prediction interval, if the first row has none.
-func (r *Round) intervalNote() []string {
-	if len(r.Labels) > 0 || !r.hasUnknownError(0, r.count(0)) {
-		return nil
-	}
-	if r.Self.IsCrossValidating() && !r.Learned.IsPacked {
-		return []string{"there is no prediction interval yet, since cross-validation is still running"}
-	}
-	const text = "there is no prediction interval, since the error has not been measured. " +
-		"To measure it, give a node at least %d labelled rows that no model was trained on: caucus label FILE.csv"
-	return []string{fmt.Sprintf(text, weight.MinRows)}
-}
-
-// dissenters names the members that disagree with the prediction and have at least half of the average weight.
-func (r *Round) dissenters(row int, t tally, disagrees func(vote.Ballot) bool) string {
-	var predictions, others []string
-	names := map[string][]string{} // by prediction
-	for i := range r.voters {
-		if v := &r.voters[i]; t.weights[i] >= 0.5/float64(t.counted) && disagrees(v.ballots[row]) {
-			b := v.ballots[row]
-			_, text := formatAnswer(r.Labels, b.Label, b.Predicted(), b.Margin)
-			if names[text] == nil {
-				predictions = append(predictions, text)
-			}
-			names[text] = append(names[text], v.Name)
+	for i := range a.round.Voters {
+		if other := &a.round.Voters[i]; suffers(other) && slices.Contains(v.Lacks, other.Lacks[0]) {
+			return other.Lacks[0]
 		}
 	}
-	for _, text := range predictions {
-		others = append(others, phrase.Few(names[text])+" "+predicts(len(names[text]), text))
-	}
-	return phrase.Names(others)
+	return ""
 }
 
-// extrapolatingVoter returns the voter with the highest weight if the row lies so far outside its training range that the
-// predicted number may be off by more than the usual margin of error. Otherwise it returns nil.
-func (r *Round) extrapolatingVoter(row int, t tally) *voter {
-	v := &r.voters[slices.Index(t.weights, slices.Max(t.weights))]
-	if !v.voted(row) || t.Margin == 0 {
-		return nil
-	}
-	if b := v.ballots[row]; b.ExtraMargin*slices.Max(t.weights) > min(t.Margin/2, cmp.Or(b.Margin, t.Margin)) {
-		return v
-	}
-	return nil
+// IsMuted reports whether the audit has taken m's weight in this round. Methods without learned weights ignore the
+// audit.
+func (r *Round) IsMuted(m *team.Member) bool {
+	usesLearned := r.Options.Method == api.Auto || r.Options.Method == api.Learnt
+	return usesLearned && r.View.Learned.IsMuted(m)
 }
 
-// extrapolationNote names the value that lies outside the training range of the voter with the highest weight, if any.
-func (r *Round) extrapolationNote(t tally) []string {
-	v := r.extrapolatingVoter(0, t)
-	if v == nil {
-		return nil
+// HasUnknownError reports whether a predicted number has no interval, and not because its models are exact.
+func (r *Round) HasUnknownError(result Result) bool {
+	isExact := func(v Voter) bool {
+		isMeasured := v.Voted(result.Row) && (v.Number.Error > 0 || v.Tested > 0)
+		return isMeasured && v.Ballots[result.Row].Margin == 0
 	}
-	row := r.Rows.For(v.Card.Card, v.Names)[0]
-	margin, j := v.Importance.ExtraMargin(row)
-	if margin == 0 { // all numbers are in range, so the cause is a date after the training period
-		return []string{"the date is after the training period of " + v.Name + ", whose model is much worse on later dates"}
-	}
-	const text = "%s %v is outside the training range of %s, which has the most weight. This extrapolation may be far off"
-	return []string{fmt.Sprintf(text, v.Columns[j].Name, row[j], v.Name)}
+	hasNoMargin := len(r.View.Labels) == 0 && result.Counted > 0 && result.Margin == 0
+	return hasNoMargin && !slices.ContainsFunc(r.Voters, isExact)
 }
 
-// confidence returns the share of the winning label or, in regression, the voters' agreement. It is from 0 to 1.
-func (t tally) confidence() float64 {
-	switch {
-	case t.counted == 0:
-		return 0
-	case len(t.Shares) == 0:
-		return t.Agreement
+// Extrapolates returns the voter with the highest weight, and whether the row lies so far outside its training range that
+// the predicted number may be off by more than the usual margin of error.
+func (r *Round) Extrapolates(result Result) (leader int, ok bool) {
+	leader = floats.MaxIdx(result.VoterWeights)
+	if !r.Voters[leader].Voted(result.Row) || result.Margin == 0 {
+		return leader, false
 	}
-	return t.Shares[t.Label]
-}
-
-// unmeasuredNote warns in a submission of members who lend predictions and have other training rows. Nothing compares them with
-// this node's model, so in a competition one deleted row can cost the best model all its weight.
-func (r *Round) unmeasuredNote() []string {
-	if r.options.For != api.ForAnyone || r.Labelled > 0 {
-		return nil
-	}
-	var names []string
-	allHaveIDs := r.Self.RowIDs != nil
-	for _, v := range r.voters {
-		if v.outcome == api.OK && v.LentAnswers > 0 && v.Match == team.OtherTable {
-			names, allHaveIDs = append(names, v.Name), allHaveIDs && v.RowIDs != nil
-		}
-	}
-	if names == nil {
-		return nil
-	}
-	advice := "In a competition, all should train on the same rows, or each set --id " + cmp.Or(r.Self.IDColumn(), "COLUMN")
-	if allHaveIDs {
-		advice = "Your ids mean other rows, or you have too few in common: a join needs about 100, and 80% of each table"
-	}
-	return []string{"your training table differs from that of " + phrase.Few(names) + ", so a better model gets no more weight. " +
-		advice}
+	b := &r.Voters[leader].Ballots[result.Row]
+	return leader, b.ExtraMargin*result.VoterWeights[leader] > min(result.Margin/2, cmp.Or(b.Margin, result.Margin))
 }

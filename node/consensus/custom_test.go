@@ -12,7 +12,6 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/consensus"
-	"caucus/node/input"
 	"caucus/node/team"
 )
 
@@ -93,11 +92,7 @@ func TestWhyOptionUsesDecisionThreshold(t *testing.T) {
 
 func predict(t *testing.T, v *team.View) api.Prediction {
 	t.Helper()
-	one, err := consensus.AskOne(t.Context(), v, "", input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(10)}}}, false)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return one.Prediction()
+	return predictAlone(t, v, "", 10)
 }
 
 func TestACustomModelKeepsItsProbabilities(t *testing.T) {

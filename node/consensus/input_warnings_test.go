@@ -45,7 +45,7 @@ func TestServerFeatureWithNACategoryIsNotReportedMissing(t *testing.T) {
 	} {
 		v := app{c.kind}.alone()
 		rows := input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.ParseCell(c.region), ml.ParseCell("female")}}}
-		got := consensus.Ask(t.Context(), v, rows, consensus.Options{}).Consensus
+		got := replyTo(t, consensus.Ask(t.Context(), v, rows, consensus.Options{}))
 		if slices.Contains(got.Votes[0].Lacks, "region") != c.lacks || len(got.Notes) != c.notes {
 			t.Errorf("%+v: lacks %v, notes %q", c, got.Votes[0].Lacks, got.Notes)
 		}
@@ -66,7 +66,7 @@ func TestNoteSaysNAMarkersReachServerAsMissingValues(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		notes := consensus.Ask(t.Context(), v, chunk.Rows, consensus.Options{}).Notes()
+		notes := notesOn(consensus.Ask(t.Context(), v, chunk.Rows, consensus.Options{Method: api.Majority}))
 		if got, _, _ := strings.Cut(strings.Join(notes, "|"), ". "); got != want || len(notes) > 1 {
 			t.Errorf("%q: %q", csv, notes)
 		}
@@ -97,7 +97,7 @@ func askNamed(t *testing.T, v *team.View, row map[string]ml.Value, isList bool) 
 	if isList {
 		rows.MarkAsList(features)
 	}
-	return consensus.Ask(t.Context(), v, rows, consensus.Options{WaitAll: true}).Consensus
+	return replyTo(t, consensus.Ask(t.Context(), v, rows, consensus.Options{WaitAll: true}))
 }
 
 func TestARareCategoryDoesNotHideANewOne(t *testing.T) {
@@ -127,7 +127,7 @@ func TestANoteNamesTheMostFrequentNewCategory(t *testing.T) {
 		for cell := range strings.FieldsSeq("flat barn flat hose flat hose flat") {
 			rows.Values = append(rows.Values, ml.Row{ml.ParseCell(cell)})
 		}
-		notes := consensus.Ask(t.Context(), v, rows, consensus.Options{}).Notes()
+		notes := notesOn(consensus.Ask(t.Context(), v, rows, consensus.Options{}))
 		if len(notes) != 1 || !strings.Contains(notes[0], `"hose"`) {
 			t.Errorf("with %d rare categories: %q", hidden, notes)
 		}

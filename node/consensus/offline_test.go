@@ -11,6 +11,7 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/consensus"
+	"caucus/node/consensus/reply"
 	"caucus/node/input"
 	"caucus/node/team"
 )
@@ -18,7 +19,7 @@ import (
 // replies returns the names and notes of the replies to one row, to a batch, and to a table.
 func replies(t *testing.T, v *team.View) (missing [3]string, notes [3]string) {
 	one := answer(t, v, 10, consensus.Options{})
-	batch := consensus.Ask(t.Context(), v, input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(1)}, {ml.Number(2)}}}, consensus.Options{}).Batch()
+	batch := reply.Batch(consensus.Ask(t.Context(), v, input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(1)}, {ml.Number(2)}}}, consensus.Options{}))
 	table, err := score(t, v, api.Table{})
 	if err != nil {
 		t.Fatal(err)
@@ -100,9 +101,8 @@ func TestRepliesWarnOfLowRareClassRecall(t *testing.T) {
 				t.Errorf("%+v, reply %d: %q", c, i, notes[i])
 			}
 		}
-		one, err := consensus.AskOne(t.Context(), v, "b", input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(1)}}}, false)
-		if err != nil || slices.Contains(one.Prediction().Notes, note) != c.want[0] {
-			t.Errorf("%+v, alone: %+v, %v", c, one, err)
+		if one := predictAlone(t, v, "b", 1); slices.Contains(one.Notes, note) != c.want[0] {
+			t.Errorf("%+v, alone: %+v", c, one)
 		}
 	}
 }

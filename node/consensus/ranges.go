@@ -20,7 +20,7 @@ func uncheckedRanges(view *team.View, asked input.Rows) (unchecked []uncheckedRa
 	for j, name := range asked.List {
 		u := uncheckedRange{index: j}
 		for i, m := range view.Voters {
-			switch c := columnOf(m, name); {
+			switch c := m.Column(name); {
 			case c == nil:
 			case c.IsUntyped():
 				u.voters = append(u.voters, i)
@@ -35,16 +35,17 @@ func uncheckedRanges(view *team.View, asked input.Rows) (unchecked []uncheckedRa
 	return unchecked
 }
 
-// rangeDoubt names a feature of a row that got a vote, although it is implausible for every member that can tell.
-func (r *Round) rangeDoubt(row int) string {
-	for _, u := range r.unchecked {
+// implausibleFeature names a feature of the row that got a vote, although it is implausible for every member that can
+// tell. It returns "" if there is none.
+func (a assessment) implausibleFeature() string {
+	for _, u := range a.round.unchecked {
 		accepts := func(c *ml.Column) bool {
-			x, ok := c.Read(r.Rows.Values[row][u.index])
+			x, ok := c.Read(a.round.Rows.Values[a.Row][u.index])
 			return !ok || !c.IsOutOfBounds(x)
 		}
-		hasVoted := func(i int) bool { return r.voters[i].voted(row) }
+		hasVoted := func(i int) bool { return a.round.Voters[i].Voted(a.Row) }
 		if !slices.ContainsFunc(u.known, accepts) && slices.ContainsFunc(u.voters, hasVoted) {
-			return u.known[0].Name + " is far outside every known training range"
+			return u.known[0].Name
 		}
 	}
 	return ""

@@ -14,6 +14,10 @@ import (
 	"caucus/ml/centroids"
 	"caucus/node/api"
 	"caucus/node/consensus"
+	"caucus/node/consensus/explain"
+	"caucus/node/consensus/reply"
+	"caucus/node/consensus/scoredtable"
+	"caucus/node/consensus/wording"
 	"caucus/node/input"
 	"caucus/node/team"
 )
@@ -62,7 +66,28 @@ func viewOf[M ml.Model](part float64, models ...M) *team.View {
 }
 
 func answer(t *testing.T, v *team.View, x float64, o consensus.Options) *api.Consensus {
-	return consensus.Ask(t.Context(), v, input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(x)}}}, o).Consensus
+	return replyTo(t, consensus.Ask(t.Context(), v, input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(x)}}}, o))
+}
+
+// replyTo takes the steps of a node that follow a round with one row.
+func replyTo(t *testing.T, r *consensus.Round) *api.Consensus {
+	c := reply.Consensus(r, r.Count(0))
+	if r.Options.Explain {
+		explain.Add(t.Context(), r, c)
+	}
+	return c
+}
+
+func notesOn(r *consensus.Round) []string { return wording.Notes(r, r.Count(0)).Texts() }
+
+// predictAlone returns the reply of /predict.
+func predictAlone(t *testing.T, v *team.View, member string, x float64) api.Prediction {
+	rows := input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(x)}}}
+	one, err := consensus.AskOne(t.Context(), v, member, rows, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return reply.Prediction(one, wording.OnSingle(v, rows, one))
 }
 
 func TestATieSaysHowItWasBroken(t *testing.T) {
@@ -79,7 +104,7 @@ func TestATieSaysHowItWasBroken(t *testing.T) {
 		{api.Majority, teamOf(0, 0.4, 0.9), "tie between no and yes, broken by mean probability: 1 of 2 predicts yes, a predicts no"},
 		{api.Soft, teamOf(0, 0.1, 0.7, 0.7), byOrder + "1 of 3 predicts no; b and c predict yes"},
 		{api.Soft, teamOf(0, 0.5, 0.5), "tie between no and yes, broken by the predicted class: all 2 predict yes"},
-		{api.Soft, teamOf(0, 0.1, 0.896), split + "; a near tie, in which no leads by less than one percentage point"},
+		{api.Soft, teamOf(0, 0.1, 0.896), split + ", but no has the highest mean probability"},
 		{
 			api.Soft, viewOf(0, tuned{p: 0.3, threshold: 0.2}, tuned{p: 0.7, threshold: 0.5}, tuned{p: 0.5, threshold: 0.6}),
 			"2 of 3 predict yes, c predicts no; the probabilities are tied, and a decision threshold breaks the tie",
@@ -135,13 +160,13 @@ func TestASummaryDoesNotCountMembersWithTheWeight0(t *testing.T) {
 
 func TestSummaryDescribesVotes(t *testing.T) {
 	for want, v := range map[string]*team.View{
-		"2 of 3 predict yes, c predicts no":                                                              teamOf(0, 0.9, 0.9, 0.1),
-		"2 of 3 predict yes; c was not needed":                                                           teamOf(0, 1, 1, -1),
-		"2 of 3 predict yes; c timed out":                                                                teamOf(0, 0.6, 0.6, -1),
-		"2 of 3 predict yes; a timed out":                                                                teamOf(0.9, -1, 1, 1),
-		"1 of 3 predicts yes; b was not needed, c was not needed":                                        teamOf(0.9, 1, -1, -1),
-		"1 of 3 predicts yes; b and c predict no, but your model has extra weight on rows like your own": teamOf(0.9, 0.9, 0.1, 0.1),
-		"1 of 3 predicts yes; b and c predict no, but yes has the highest mean probability":              teamOf(0, 0.7, 0.42, 0.42),
+		"2 of 3 predict yes, c predicts no":                                                 teamOf(0, 0.9, 0.9, 0.1),
+		"2 of 3 predict yes; c was not needed":                                              teamOf(0, 1, 1, -1),
+		"2 of 3 predict yes; c timed out":                                                   teamOf(0, 0.6, 0.6, -1),
+		"2 of 3 predict yes; a timed out":                                                   teamOf(0.9, -1, 1, 1),
+		"1 of 3 predicts yes; b was not needed, c was not needed":                           teamOf(0.9, 1, -1, -1),
+		"1 of 3 predicts yes; b and c predict no, but the votes for yes have more weight":   teamOf(0.9, 0.9, 0.1, 0.1),
+		"1 of 3 predicts yes; b and c predict no, but yes has the highest mean probability": teamOf(0, 0.7, 0.42, 0.42),
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			if got := answer(t, v, 10, consensus.Options{}).Summary; got != want {
@@ -210,7 +235,7 @@ func TestCloseIsSetWhenRegressionVotesAgree(t *testing.T) {
 
 func score(t *testing.T, v *team.View, q api.Table) (*api.ScoredTable, error) {
 	q.CSV = "x\n90\n10\n"
-	return consensus.PredictTable(t.Context(), v, q, consensus.Options{}, 1<<20, func(*consensus.Round) error { return nil })
+	return scoredtable.Predict(t.Context(), v, q, consensus.Options{}, 1<<20, func(*consensus.Round) error { return nil })
 }
 
 // One of five disagrees. That matters only where it knows such rows.

@@ -6,11 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/team"
-	"caucus/node/vote"
 )
 
 // A member that misses its default timeout is slow. Later rounds skip its vote, unless that comes soon after the
@@ -24,7 +22,7 @@ var errSkipped = errors.New("it missed the timeout of an earlier request. To wai
 func (r *Round) paceOf(m *team.Member) *team.Pace { return m.Pace(r.Rows.Len() > 1, r.isGuest) }
 
 // timeVote sets v's ballots and latency, and records whether it is slow. limited is ctx with the round's timeout.
-func (r *Round) timeVote(ctx, limited context.Context, v *voter, rows []ml.Row) (err error) {
+func (r *Round) timeVote(ctx, limited context.Context, v *Voter, rows []ml.Row) (err error) {
 	timeout, pace := r.timeoutFor(v.Member), r.paceOf(v.Member)
 	switch {
 	case v.IsFast:
@@ -32,13 +30,13 @@ func (r *Round) timeVote(ctx, limited context.Context, v *voter, rows []ml.Row) 
 	case timeout == 0 && pace.BeginLateVote():
 		defer pace.EndLateVote()
 		limited = context.WithoutCancel(ctx)
-	case timeout == 0 && pace.IsSlow() && !r.options.WaitAll:
+	case timeout == 0 && pace.IsSlow() && !r.Options.WaitAll:
 		return errSkipped
 	}
 	start := time.Now()
-	v.ballots, err = v.Vote(limited, rows, timeout)
-	v.took = time.Since(start)
-	isLate := v.took >= v.DefaultTimeout(len(rows))
+	v.Ballots, err = v.Vote(limited, rows, timeout)
+	v.Took = time.Since(start)
+	isLate := v.Took >= v.DefaultTimeout(len(rows))
 	switch {
 	case v.IsFast: // a lent copy says nothing about its owner's node
 	case err == nil && !isLate:
@@ -54,77 +52,35 @@ func (r *Round) timeVote(ctx, limited context.Context, v *voter, rows []ml.Row) 
 // onlySlowArePending reports whether the round may skip all the votes that it still waits for. It never ends without
 // a vote.
 func (r *Round) onlySlowArePending() bool {
-	mustWait := func(v voter) bool {
-		if v.outcome != "" {
+	mustWait := func(v Voter) bool {
+		if v.Outcome != "" {
 			return false
 		}
 		return v.Profile == nil || v.IsFast || r.timeoutFor(v.Member) != 0 || !r.paceOf(v.Member).IsSlow()
 	}
-	return !slices.ContainsFunc(r.voters, mustWait) && r.Counted() > 0
+	return !slices.ContainsFunc(r.Voters, mustWait) && r.Counted() > 0
 }
 
 // stopEarly gives the pending voters an outcome, and returns true, if the round need not wait for them.
 func (r *Round) stopEarly(waited time.Duration) bool {
-	stopped := voter{outcome: api.Timeout, took: waited}
+	stopped := Voter{Outcome: api.Timeout, Took: waited}
 	switch {
-	case r.options.WaitAll:
+	case r.Options.WaitAll:
 		return false
 	case !r.Rows.IsBulk() && r.decided(0):
-		stopped.notNeeded = true
-		stopped.reason = "not needed: its vote cannot change the prediction"
+		stopped.NotNeeded = true
+		stopped.Reason = "not needed: its vote cannot change the prediction"
 	case r.onlySlowArePending():
-		stopped.skipped = true
-		stopped.reason = errSkipped.Error()
+		stopped.Skipped = true
+		stopped.Reason = errSkipped.Error()
 	default:
 		return false
 	}
-	for i, v := range r.voters {
-		if v.outcome == "" {
+	for i, v := range r.Voters {
+		if v.Outcome == "" {
 			stopped.Member = v.Member
-			r.voters[i] = stopped
+			r.Voters[i] = stopped
 		}
 	}
 	return true
-}
-
-// skippedDoubt names the skipped members if their votes could change the prediction for a row. In regression, any
-// vote could.
-func (r *Round) skippedDoubt(row int) string {
-	names := r.namesOf(func(v *voter) bool { return v.skipped })
-	if names == nil || r.decided(row) {
-		return ""
-	}
-	return "the prediction could change with " + phrase.Few(names) + ", skipped as slow"
-}
-
-// lostVotesNotes names the members that have shed a batch, or were skipped. Clients before 0.9.0 show notes, but know
-// neither case.
-func (r *Round) lostVotesNotes() (notes []string) {
-	if !r.isBulk() {
-		return nil
-	}
-	if names := r.namesOf(func(v *voter) bool { return v.outcome == api.Busy && v.ballots == nil }); names != nil {
-		notes = append(notes, "too busy to vote: "+phrase.Few(names)+". Try again later, or send the password to wait in line")
-	}
-	if names := r.namesOf((*voter).wasBusyForSome); names != nil {
-		notes = append(notes, "the model server of "+phrase.Few(names)+" was too busy for some rows. Try again later")
-	}
-	if names := r.namesOf(func(v *voter) bool { return v.skipped }); names != nil {
-		notes = append(notes, "skipped as slow: "+phrase.Few(names)+". To wait for every vote, use wait=all or a timeout")
-	}
-	return notes
-}
-
-// wasBusyForSome reports whether v's model server has refused a row as too busy.
-func (v *voter) wasBusyForSome() bool {
-	return slices.ContainsFunc(v.ballots, func(b vote.Ballot) bool { return b.IsBusy })
-}
-
-func (r *Round) namesOf(matches func(*voter) bool) (names []string) {
-	for i := range r.voters {
-		if matches(&r.voters[i]) {
-			names = append(names, r.voters[i].Name)
-		}
-	}
-	return names
 }

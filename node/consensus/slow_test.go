@@ -12,6 +12,7 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/consensus"
+	"caucus/node/consensus/reply"
 	"caucus/node/input"
 	"caucus/node/queue"
 	"caucus/node/team"
@@ -102,7 +103,7 @@ func TestASlowMemberIsSkipped(t *testing.T) {
 		rows := input.Rows{Names: v.Self.Names, Values: slices.Repeat([]ml.Row{{ml.Number(10)}}, 100)}
 		first := consensus.Ask(t.Context(), v, rows, usual)
 		second := consensus.Ask(t.Context(), v, rows, usual)
-		got := second.Batch()
+		got := reply.Batch(second)
 		namesSkipped := func(note string) bool { return strings.HasPrefix(note, "skipped as slow: c") }
 		hasPaidOnce := first.Elapsed >= defaultTimeout && second.Elapsed < time.Second/10
 		if !hasPaidOnce || got.Results[99].Clear || !slices.ContainsFunc(got.Notes, namesSkipped) {

@@ -1,14 +1,12 @@
 package input
 
 import (
-	"fmt"
 	"slices"
 
-	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/ml/train"
 	"caucus/node/api"
-	"caucus/node/api/shell"
+	"caucus/node/note"
 )
 
 // Lacks returns those of a member's columns that n cannot supply, even by one-hot encoding or decoding. member is the index
@@ -47,7 +45,7 @@ func (r *Rows) MarkAsList(features []api.Features) {
 }
 
 // MissingFor lists the columns of a member's model that the rows lack, or that hold text where it needs numbers.
-func (r Rows) MissingFor(member ml.Card, names Names) string {
+func (r Rows) MissingFor(member ml.Card, names Names) []string {
 	lacking := ml.Names(r.Lacks(member.Columns, names))
 	for _, c := range member.Columns {
 		index := r.FindFor(names, c.Name)
@@ -63,36 +61,19 @@ func (r Rows) MissingFor(member ml.Card, names Names) string {
 			lacking = append(lacking, c.Name+" as a number")
 		}
 	}
-	return phrase.NamesAnd(lacking)
+	return lacking
 }
 
-// missingColumns returns a warning if a file lacks columns that this node's built-in model was trained on, or "". That is
-// common in the test files of competitions, and makes the model far worse than its measured score.
-func missingColumns(own ml.Card, ownNames, file Names) string {
-	if !slices.Contains(train.Kinds(), own.Kind) {
-		return ""
+// MissingNotes warns if the file lacks columns that this node's built-in model was trained on. It is for files that no
+// round predicts: a round's notes cover all members.
+func (t *TableReader) MissingNotes() []string {
+	if !slices.Contains(train.Kinds(), t.own.Kind) || t.own.IsImageModel() {
+		return nil
 	}
-	var names []string
-	var strongest ml.Column
-	for _, c := range file.Lacks(own.Columns, ownNames) {
-		if names = append(names, c.Name); c.Tells > strongest.Tells {
-			strongest = c
-		}
+	lacking := t.names.Lacks(t.own.Columns, t.ownNames)
+	if lacking == nil {
+		return nil
 	}
-	if len(names) == 0 {
-		return ""
-	}
-	note := fmt.Sprintf("the file lacks %d of the %d features that this node was trained on (%s). ", len(names), len(own.Columns), phrase.Names(names))
-	switch {
-	case strongest.Tells == 0:
-		note += "Predictions can be worse than the validation score"
-	case strongest.Tells < 5:
-		note += fmt.Sprintf("Taken alone, each explains less than 5%% of %s", own.Target)
-	default:
-		note += fmt.Sprintf("%s alone explains %d%% of %s, so predictions can be much worse than the validation score", strongest.Name, strongest.Tells, own.Target)
-	}
-	if len(names) == len(own.Columns) { // don't suggest --ignore: no column would be left
-		return note
-	}
-	return note + ". Retrain the model without them (--ignore " + shell.Quote(shell.Columns(names)) + ")"
+	isKey := slices.ContainsFunc(lacking, func(c ml.Column) bool { return c.Tells >= 5 }) // percent of the target
+	return []string{note.MissingFeatures.With("features", ml.Names(lacking), "key", isKey).Text}
 }

@@ -135,11 +135,11 @@ func TestMissingFeatureNoteStatesItsImportance(t *testing.T) {
 		file += fmt.Sprintf("%d,%d,%d\n", i%2, i/2, 3*(i/2))
 	}
 	for names, want := range map[string]string{
-		"wind,x":          `lacks 1 of the 2 features .* \(all guests\). all guests alone explains 9\d% of rides.* \(--ignore "all guests"\)$`,
-		"AllGuests,x":     `less than 5% of rides.* \(--ignore wind\)$`,
+		"wind,x":          `^your model needs all guests, which is missing\. Predictions can be much worse`,
+		"AllGuests,x":     `^your model needs wind, which is missing$`,
 		"wind,all_guests": `^$`,
 	} {
-		if got := strings.Join(must(input.Open(learnt(file), names+"\n1,2\n", nil)).Notes, ""); !regexp.MustCompile(want).MatchString(got) {
+		if got := strings.Join(must(input.Open(learnt(file), names+"\n1,2\n", nil)).MissingNotes(), ""); !regexp.MustCompile(want).MatchString(got) {
 			t.Errorf("%s: the note is %q", names, got)
 		}
 	}

@@ -194,9 +194,6 @@ func newTableReader(own ml.Card, reader *tablefile.Reader, forms []table.Form, n
 			rows.forms[i] = table.Form{Text: true}
 		}
 	}
-	if note := missingColumns(own, ownNames, rows.names); note != "" {
-		rows.Notes = append(rows.Notes, note)
-	}
 	rows.target = rows.findTarget()
 	return rows, nil
 }

@@ -100,7 +100,9 @@ var rules = map[string]map[string]rule{
 	"api.TablePreview": ofReply("Columns Rows Unvoted"),
 	"api.PreviewRow":   ofReply("Row Cells Label Sure Interval"),
 	"api.Doubt":        ofReply("Row Sure"),
-	"advice.Advice":    {"Code": never, "Values": never, "Text": never}, // only the owner gets it
+	"advice.Advice":    {"Code": never, "Values": never, "Text": never, "Setting": never, "Value": never}, // only the owner gets it
+	"api.Noted":        {"Notes": common},
+	"api.NoteDetail":   {"Code": setting, "Severity": setting},
 
 	// The type of this message is not exported, so these are the names in its JSON.
 	"round": {"id": setting, "asked": name, "label": given, "status": given, "text": given, "votes": given, "time": setting},
@@ -116,6 +118,7 @@ func ofReply(answers string) map[string]rule {
 		{answers, answer},
 		{"Node Name Model Members Missing Target Column Lacks Without", name},
 		{"Round Method Status Outcome Invited MS ElapsedMS Background", setting},
+		{"UntrimmedWeight", never},                              // only the owner gets it
 		{"Notes Summary Reason Doubt Why Abstain Text", common}, // sentences
 	} {
 		for _, field := range strings.Fields(kind.names) {

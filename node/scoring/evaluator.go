@@ -28,8 +28,8 @@ import (
 	"caucus/ml/train"
 	"caucus/node/api"
 	"caucus/node/consensus"
+	"caucus/node/note"
 	"caucus/node/scoring/collect"
-	"caucus/node/scoring/finding"
 	"caucus/node/scoring/heldout"
 	"caucus/node/scoring/validation"
 	"caucus/node/team"
@@ -271,17 +271,17 @@ func (e *Evaluator) IsReady(v *team.View) bool {
 // Leaderboard returns the members' scores in the last validation, on this node's table and labelled rows.
 func (e *Evaluator) Leaderboard(o consensus.Options) *api.Evaluation {
 	r := *e.last.Load()
-	var notes []api.EvaluationFinding
+	var notes note.List
 	switch thresholds, err := o.Threshold.For(r.View.Labels); {
 	case err != nil:
-		notes = append(notes, finding.NoThreshold.With("reason", err.Error()))
+		notes = append(notes, note.IgnoredThreshold.With("reason", err.Error()))
 	case thresholds != nil && r.Test != nil:
-		notes = append(notes, finding.NoThreshold.With("reason", "it does not apply to a hidden test"))
+		notes = append(notes, note.IgnoredThreshold.With("reason", "it does not apply to a hidden test"))
 	default:
 		r.Thresholds = thresholds
 	}
 	if e.Table != nil && e.Table.Units != nil && r.View.Self.HasFolds() {
-		notes = append(notes, finding.HeldTogether.With("persons", e.Table.Persons != nil))
+		notes = append(notes, note.HeldTogether.With("persons", e.Table.Persons != nil))
 	}
 	board := r.Leaderboard(o.Method, o.For, notes...)
 	if e.Here {

@@ -11,8 +11,8 @@ import (
 	"caucus/ml/table"
 	"caucus/node/api"
 	"caucus/node/input"
+	"caucus/node/note"
 	"caucus/node/scoring/collect"
-	"caucus/node/scoring/finding"
 	"caucus/node/scoring/heldout"
 	"caucus/node/scoring/validation"
 	"caucus/node/team"
@@ -110,7 +110,7 @@ func (e *Evaluator) onLabelled(ctx context.Context, ev *validation.Evidence) {
 			ev.Labelled = append(ev.Labelled, row)
 		}
 	}
-	ev.PersonNotes = persons.notes(finding.UngroupedLabelled)
+	ev.PersonNotes = persons.notes(note.UngroupedLabelled)
 }
 
 // askLabelled returns the votes on labelled rows, whose features and keys are in all. Only models on this machine are

@@ -7,14 +7,18 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"strings"
 
 	"caucus/cluster/identity"
+	"caucus/internal/phrase"
 	"caucus/ml/table"
 	"caucus/node/api"
 	"caucus/node/consensus"
+	"caucus/node/consensus/reply"
+	"caucus/node/consensus/wording"
 	"caucus/node/input"
+	"caucus/node/note"
 	"caucus/node/scoring/collect"
-	"caucus/node/scoring/finding"
 	"caucus/node/scoring/heldout"
 	"caucus/node/scoring/validation"
 	"caucus/node/team"
@@ -41,10 +45,10 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 	persons := personGroups{table: e.Table, numbers: map[string]int{}}
 	var waiting []validation.Row
 	var total, answered, unreadable int // all rows, those with a target, and images that could not be read
-	var notes []string
-	var found []api.EvaluationFinding
-	var lacking []api.EvaluationFinding // notes says the same in free text, which a saved report withholds
-	var missing string                  // names the members that did not vote on some batch
+	var notes note.List                 // of the first round
+	var found note.List
+	var lacking note.List // notes says the same in free text, which a saved report withholds
+	var missing string    // names the members that did not vote on some batch
 	for part, err := file.Next(); err != io.EOF; part, err = file.Next() {
 		if err != nil {
 			return nil, err
@@ -53,12 +57,12 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 		for k := range votes {
 			votes[k] = r.Votes(k)
 		}
-		if missing = cmp.Or(missing, r.Missing()); answered == 0 {
-			notes = r.Notes()
+		if missing = cmp.Or(missing, reply.NonVoters(r)); answered == 0 {
+			notes = wording.Notes(r, r.Count(0))
 			lacking = scoredWithout(v, part.Rows, votes)
 		}
 		if total == 0 && o.IsOwner && len(v.Voters) > 1 && !v.IsFixed() && e.isMostlyLabelled(part) {
-			found = append(found, finding.FittedOnFile.With())
+			found = append(found, note.FittedOnFile.With())
 		}
 		if len(waiting) >= fileBatchRows {
 			e.addFile(ctx, board, waiting)
@@ -80,19 +84,20 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 	e.addFile(ctx, board, waiting)
 	e.saveSwaps(board)
 	if unlabelled := total - answered - unreadable; unlabelled > 0 {
-		found = append(found, finding.WithoutTarget.With("rows", unlabelled))
+		found = append(found, note.WithoutTarget.With("rows", unlabelled))
 	}
-	found = append(found, persons.notes(finding.Ungrouped)...)
+	found = append(found, persons.notes(note.Ungrouped)...)
 	if missing != "" {
-		found = append(found, finding.MissingVotes.With("who", missing))
-	}
-	if isOwn && !o.Here && slices.ContainsFunc(v.Voters[1:], func(m *team.Member) bool { return m.CanVote() && m.Online }) {
-		found = append(found, finding.RowsSent.With())
+		found = append(found, note.MissingVotes.With("who", missing))
 	}
 	evaluation := board.OfFile(answered, o.Here, found...)
-	notes = slices.DeleteFunc(notes, func(note string) bool { return slices.Contains(evaluation.Notes, note) })
-	evaluation.Notes = slices.Insert(evaluation.Notes, len(evaluation.Notes)-len(found), slices.Concat(file.Notes, notes)...)
-	evaluation.Findings = append(evaluation.Findings, lacking...)
+	evaluation.AddNotes(append(note.Warnings(file.Notes...), notes...)...)
+	evaluation.Findings = append(evaluation.Findings, api.NewFindings(lacking...)...)
+	if isOwn && !o.Here && slices.ContainsFunc(v.Voters[1:], func(m *team.Member) bool { return m.CanVote() && m.Online }) {
+		sent := note.RowsSent.With()
+		evaluation.About = strings.TrimSpace(evaluation.About + " " + sent.Text)
+		evaluation.Findings = append(evaluation.Findings, api.NewFindings(sent)...)
+	}
 	return evaluation, nil
 }
 
@@ -112,14 +117,14 @@ func (e *Evaluator) isMostlyLabelled(part *input.Chunk) bool {
 }
 
 // scoredWithout names the features that each member lacked when it voted on rows.
-func scoredWithout(v *team.View, rows input.Rows, votes [][]vote.Ballot) (found []api.EvaluationFinding) {
+func scoredWithout(v *team.View, rows input.Rows, votes [][]vote.Ballot) (found note.List) {
 	for j, m := range v.Voters {
 		hasVoted := slices.ContainsFunc(votes, func(row []vote.Ballot) bool { return row[j].Abstain == "" })
 		if !m.CanVote() || !hasVoted || m.LentInUse.IsPredictions() {
 			continue
 		}
-		if columns := rows.MissingFor(m.Card.Card, m.Names); columns != "" {
-			found = append(found, finding.ScoredWithout.With("member", m.Name, "columns", columns))
+		if columns := rows.MissingFor(m.Card.Card, m.Names); len(columns) > 0 {
+			found = append(found, note.ScoredWithout.With("member", m.Name, "columns", phrase.NamesAnd(columns)))
 		}
 	}
 	return found

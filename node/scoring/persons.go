@@ -3,9 +3,8 @@ package scoring
 import (
 	"caucus/ml/dataset"
 	"caucus/ml/table"
-	"caucus/node/api"
 	"caucus/node/input"
-	"caucus/node/scoring/finding"
+	"caucus/node/note"
 	"caucus/node/scoring/validation"
 )
 
@@ -44,12 +43,12 @@ func (p *personGroups) setCase(row *validation.Row, columns input.Names, cell fu
 }
 
 // notes returns the caveats about the persons so far. ungrouped is the note for rows that could not be grouped.
-func (p *personGroups) notes(ungrouped finding.Kind) (notes []api.EvaluationFinding) {
+func (p *personGroups) notes(ungrouped *note.Kind) (notes note.List) {
 	if p.isUngrouped {
 		notes = append(notes, ungrouped.With("column", p.table.PersonsFrom()))
 	}
 	if p.known > 0 {
-		notes = append(notes, finding.KnownPersons.With("rows", p.known, "column", p.table.PersonsFrom()))
+		notes = append(notes, note.KnownPersons.With("rows", p.known, "column", p.table.PersonsFrom()))
 	}
 	return notes
 }

@@ -13,6 +13,10 @@ import (
 
 	"caucus/node/api"
 	"caucus/node/consensus"
+	"caucus/node/consensus/explain"
+	"caucus/node/consensus/reply"
+	"caucus/node/consensus/scoredtable"
+	"caucus/node/note"
 	"caucus/node/team"
 )
 
@@ -47,10 +51,11 @@ func (s *Server) consensus(c *gin.Context) (any, error) {
 		return batch, err
 	}
 	r := consensus.Ask(c.Request.Context(), v, rows, o)
-	if err := s.finishRound(c, r, q.Quorum); err != nil {
+	answer, err := s.finishRound(c, r, q.Quorum)
+	if err != nil {
 		return nil, err
 	}
-	return r.Consensus, nil
+	return answer, nil
 }
 
 // patientFoldsTimeout is how long the owner's patient request waits for cross-validation. A notebook's usually takes under 90 s.
@@ -146,34 +151,46 @@ func (s *Server) consensusTable(c *gin.Context) (any, error) {
 		return nil, err
 	}
 	v := s.AwaitWeights(c, &o)
-	reply, err := consensus.PredictTable(c.Request.Context(), v, table, o, maxBytes, func(r *consensus.Round) error {
-		return s.finishRound(c, r, table.Quorum)
+	scored, err := scoredtable.Predict(c.Request.Context(), v, table, o, maxBytes, func(r *consensus.Round) error {
+		_, err := s.finishRound(c, r, table.Quorum)
+		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	reply.Notes = slices.Concat(reply.Notes, notes, ignoredParameters(c.Request.URL.Query()))
-	return reply, nil
+	scored.AddNotes(note.Warnings(append(notes, ignoredParameters(c.Request.URL.Query())...)...)...)
+	return scored, nil
 }
 
-// finishRound records a round in the counters and the history. It returns an error if fewer than quorum members voted.
-func (s *Server) finishRound(c *gin.Context, r *consensus.Round, quorum int) error {
+// finishRound records a round in the counters and the history, and returns its reply if it has one row. It fails if fewer
+// than quorum members voted.
+func (s *Server) finishRound(c *gin.Context, r *consensus.Round, quorum int) (answer *api.Consensus, err error) {
+	isTie := false
+	if r.Rows.Len() == 1 {
+		result := r.Count(0)
+		answer = reply.Consensus(r, result)
+		isTie = result.Tie
+	}
+	if answer != nil && r.Options.Explain {
+		explain.Add(c.Request.Context(), r, answer)
+	}
+	status := r.Status(r.Asked(), isTie) // unlike in a reply: nothing has failed if members were left out on purpose
 	s.CountSent(c, api.SentVotes, r.Rows.Len())
-	s.metrics.round(r)
-	s.Recent.Record(r)
-	if !r.IsUnlisted() {
+	s.metrics.round(r, status)
+	s.Recent.Record(r, answer, status)
+	if !r.Options.Unlisted {
 		for _, notify := range s.OnRound {
 			notify()
 		}
 	}
-	if quorum == 0 || r.Counted() >= quorum {
-		return nil
+	if r.Counted() >= quorum {
+		return answer, nil
 	}
-	missing := cmp.Or(r.Missing(), "there are no other members")
+	missing := cmp.Or(reply.NonVoters(r), "there are no other members")
 	p := problem(http.StatusServiceUnavailable, fmt.Sprintf(
 		"only %d voted, but the quorum is %d: %s. Try again later, or lower the quorum.", r.Counted(), quorum, missing))
-	if r.Rows.Len() == 1 {
-		p.Votes = r.Consensus.Votes
+	if answer != nil {
+		p.Votes = answer.Votes
 	}
-	return p
+	return nil, p
 }

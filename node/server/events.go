@@ -8,19 +8,22 @@ import (
 
 	"caucus/node/api"
 	"caucus/node/consensus"
+	"caucus/node/consensus/reply"
+	"caucus/node/consensus/wording"
 	"caucus/node/input"
 	"caucus/node/team"
 )
 
 // stream runs a round, and sends each vote as a server-sent event when it arrives, followed by the ensemble prediction.
 func (s *Server) stream(c *gin.Context, v *team.View, asked input.Rows, o consensus.Options, quorum int) {
-	o.OnVote = func(v api.Vote) { sendEvent(c, "vote", v) }
+	o.OnVote = func(r *consensus.Round, voter int) { sendEvent(c, "vote", reply.Votes(r, r.Count(0))[voter]) }
 	r := consensus.Ask(c.Request.Context(), v, asked, o)
-	if err := s.finishRound(c, r, quorum); err != nil {
+	answer, err := s.finishRound(c, r, quorum)
+	if err != nil {
 		sendEvent(c, "problem", err)
 		return
 	}
-	sendEvent(c, "answer", r.Consensus)
+	sendEvent(c, "answer", answer)
 }
 
 // sendEvent writes one server-sent event.
@@ -101,7 +104,7 @@ func (s *Server) weightsForPage(c *gin.Context) any {
 		weights, _ := s.weights(c)
 		return weights
 	}
-	weights := v.MeanWeights()
+	weights := wording.Weights(v)
 	if !v.Measured && v.Role == api.Student {
 		weights.Worth.Text = "In a class, your node evaluates the others only when you request a prediction, or the leaderboard on your own table."
 	}

@@ -12,6 +12,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/consensus/reply"
 	"caucus/node/input"
 	"caucus/node/team"
 )
@@ -234,11 +235,11 @@ func (s *Server) inferOwnModel(c *gin.Context, v *team.View, asked input.Rows, h
 	if b := one.Ballots[0]; b.Abstain != "" && asked.Len() == 1 {
 		return nil, errors.New(b.Abstain)
 	}
-	predicted, probabilities := one.Predictions(), make([][]float64, asked.Len())
+	predicted, probabilities := reply.Predictions(one, nil), make([][]float64, asked.Len())
 	for i, b := range one.Ballots {
 		probabilities[i] = b.Probabilities
 	}
-	return outputsOf(predicted.Predictions, predicted.Labels, probabilities, len(one.Labels)), nil
+	return outputsOf(predicted.Predictions, predicted.Labels, probabilities, len(one.Member.Classes)), nil
 }
 
 // rowsOf converts input tensors to rows. It accepts a single tensor with all columns, or one named tensor per column.

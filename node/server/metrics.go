@@ -168,11 +168,13 @@ func (m *metrics) count(c *gin.Context) {
 	}
 }
 
-func (m *metrics) round(r *consensus.Round) {
-	m.rounds.WithLabelValues(r.Status()).Inc()
+func (m *metrics) round(r *consensus.Round, status string) {
+	m.rounds.WithLabelValues(status).Inc()
 	m.roundSeconds.Observe(r.Elapsed.Seconds())
-	for name, outcome := range r.Outcomes {
-		m.votes.WithLabelValues(name, outcome).Inc()
+	for i := range r.Voters {
+		if v := &r.Voters[i]; !v.NotNeeded {
+			m.votes.WithLabelValues(v.Name, v.Outcome).Inc()
+		}
 	}
 }
 

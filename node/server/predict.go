@@ -9,6 +9,8 @@ import (
 	"caucus/cluster/identity"
 	"caucus/node/api"
 	"caucus/node/consensus"
+	"caucus/node/consensus/reply"
+	"caucus/node/consensus/wording"
 	"caucus/node/input"
 	"caucus/node/queue"
 	"caucus/node/team"
@@ -28,11 +30,11 @@ func (s *Server) predict(c *gin.Context) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return one.Prediction(), nil
+	return reply.Prediction(one, wording.OnSingle(v, rows, one)), nil
 }
 
 // askOne asks this node's model, or the member in the path /via/:id.
-func (s *Server) askOne(c *gin.Context, v *team.View, asked input.Rows, here bool) (*consensus.SingleAnswer, error) {
+func (s *Server) askOne(c *gin.Context, v *team.View, asked input.Rows, here bool) (*consensus.Single, error) {
 	id := c.Param("id")
 	one, err := consensus.AskOne(c.Request.Context(), v, id, asked, here)
 	switch {

@@ -14,8 +14,8 @@ import (
 	"caucus/node/api"
 )
 
-// reply adapts a Handler to Gin. It encodes the whole body first, so that an error cannot leave half a reply.
-func reply(handle Handler, sendError func(*gin.Context, error)) gin.HandlerFunc {
+// adapt turns a Handler into one of Gin. It encodes the whole body first, so that an error cannot leave half a reply.
+func adapt(handle Handler, sendError func(*gin.Context, error)) gin.HandlerFunc {
 	return func(c *gin.Context) {
 		body, err := handle(c)
 		if err != nil {

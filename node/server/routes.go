@@ -70,7 +70,7 @@ func (r *Route) matches(c *gin.Context) bool {
 
 func (s *Server) mountRoutes(g *gin.Engine) {
 	for _, r := range s.routes {
-		g.Handle(r.method, r.path, s.authorize(r.access), reply(r.handle, r.sendError))
+		g.Handle(r.method, r.path, s.authorize(r.access), adapt(r.handle, r.sendError))
 	}
 }
 
@@ -136,5 +136,7 @@ func (s *Server) addCoreRoutes() {
 		"The same as GET /monitor, for proxies that buffer a GET.")
 	s.Route("POST /stop", Local, s.stop).Doc(TagNode, nil, api.Stopping{},
 		"Stop this node gracefully; only from its own machine.")
+	s.Route("POST /stop/only", Local, s.stopOnly).Doc(TagNode, nil, api.Stopping{},
+		"The same as POST /stop, but the other nodes of caucus up carry on.")
 	s.Route("GET /metrics", Monitor, Wrap(promhttp.HandlerFor(s.metrics.registry, promhttp.HandlerOpts{})))
 }

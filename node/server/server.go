@@ -17,7 +17,7 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"caucus/node/api"
-	"caucus/node/consensus"
+	"caucus/node/consensus/history"
 	"caucus/node/event"
 	"caucus/node/privacy"
 	_ "caucus/node/server/ginmode" // runs before Gin reads the environment
@@ -32,7 +32,7 @@ type Server struct {
 	Origins      []string      // other web sites that may send requests (CORS), such as https://ana.github.io, or * for all
 	Port         int           // port for direct requests; tunnelled ones arrive at another, so they never pass as local
 	Team         *team.Team
-	Recent       *consensus.Recent
+	Recent       *history.Recent
 	Events       *event.Stream
 	Sent         *privacy.Counter
 	Setup        Setup
@@ -51,6 +51,7 @@ type Server struct {
 	RotatePassword func() error
 	OldPasswords   func() []string // may be nil
 	Stop           func()          // begins a graceful shutdown; nil if the node cannot stop itself
+	StopOnly       func()          // in the demo, where Stop stops all nodes, stops only this one
 
 	routes       []*Route
 	metrics      *metrics

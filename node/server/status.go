@@ -61,3 +61,12 @@ func (s *Server) stop(*gin.Context) (any, error) {
 	s.Stop() // the shutdown waits for this reply
 	return api.Stopping{Status: "stopping"}, nil
 }
+
+// stopOnly has a route of its own, so that an earlier release refuses it, and does not stop its whole demo.
+func (s *Server) stopOnly(c *gin.Context) (any, error) {
+	if s.StopOnly == nil {
+		return s.stop(c)
+	}
+	s.StopOnly()
+	return api.Stopping{Status: "stopping"}, nil
+}

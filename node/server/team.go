@@ -15,7 +15,8 @@ import (
 	"caucus/cluster"
 	"caucus/internal/advice"
 	"caucus/node/api"
-	"caucus/node/consensus"
+	"caucus/node/consensus/history"
+	"caucus/node/consensus/wording"
 	"caucus/node/team"
 )
 
@@ -110,7 +111,7 @@ func (s *Server) leave(c *gin.Context) (any, error) {
 }
 
 func (s *Server) rounds(*gin.Context) (any, error) {
-	return s.Recent.List(s.Team.CurrentView(), consensus.MaxRounds), nil
+	return s.Recent.List(s.Team.CurrentView(), history.MaxRounds), nil
 }
 
 // compare waits briefly for a running evaluation, which finds swapped classes. A student's node does not start one for that.
@@ -134,7 +135,7 @@ func (s *Server) weights(c *gin.Context) (any, error) {
 		}
 		return ready
 	})
-	return v.MeanWeights(), nil
+	return wording.Weights(v), nil
 }
 
 // Await returns the first view for which isReady is true, or the current view after the timeout.

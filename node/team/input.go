@@ -71,3 +71,10 @@ func (v *View) OfflineExpert(row input.Rows) string {
 func (v *View) HasColumn(name string) bool {
 	return slices.ContainsFunc(v.Voters, func(m *Member) bool { return m.Profile != nil && (m.Names.Has(name) || m.isConstant(name)) })
 }
+
+// Decodes reports whether a column of the asked rows is one-hot, and some voter gets a category in its place.
+func (v *View) Decodes(asked input.Rows, name string) bool {
+	return slices.ContainsFunc(v.Voters, func(m *Member) bool {
+		return m.Profile != nil && asked.IsDummyFor(name, m.Columns, m.Names)
+	})
+}

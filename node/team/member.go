@@ -194,3 +194,13 @@ func (p *Profile) isConstant(column string) bool {
 
 // IsArriving reports whether m has just joined, and no card of it has arrived yet.
 func (m *Member) IsArriving() bool { return m.CardPending && m.Profile == nil }
+
+// Column returns the named input column of the member's model, or nil.
+func (m *Member) Column(name string) *ml.Column {
+	if m.Profile != nil {
+		if j := m.Names.Find(name); j >= 0 {
+			return &m.Columns[j]
+		}
+	}
+	return nil
+}

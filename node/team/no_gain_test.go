@@ -36,7 +36,7 @@ func TestModelNoBetterThanBaselineGetsNoWeightForSize(t *testing.T) {
 				cy.card.Facts = c.facts
 			})
 			got := v.MeanWeights().Members[2].Counts
-			hasNote := strings.Contains(strings.Join(v.Notes, " "), "cy gets no extra weight")
+			hasNote := strings.Contains(strings.Join(v.Notes.Texts(), " "), "cy gets no extra weight")
 			if math.Abs(got-c.want) > 0.01 || hasNote != (c.want == equal) {
 				t.Errorf("weight %.2f, want %.2f; notes %q", got, c.want, v.Notes)
 			}

@@ -10,9 +10,9 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
-	"caucus/internal/advice"
 	"caucus/internal/phrase"
 	"caucus/node/api"
+	"caucus/node/note"
 )
 
 // These files, in the state directory, store the keys that the names in --trust and --weights have matched.
@@ -194,7 +194,7 @@ func (v *View) addSettingNotes(f Facts) {
 	}
 	v.addTrustNotes(f.trusted)
 	if err := v.Asked.checkWeights(f.Fixed, f.weighted); err != nil { // with weights, Asked is v or a copy of the pack's view
-		v.Asked.Notes = append(slices.Clip(v.Asked.Notes), "in the node's fixed weights (--weights), "+err.Error())
+		v.Asked.Notes = append(slices.Clip(v.Asked.Notes), note.UnfitWeights.With("problem", err.Error()))
 	}
 }
 
@@ -202,16 +202,14 @@ func (v *View) addSettingNotes(f Facts) {
 func (v *View) addTrustNotes(trusted *Named) {
 	for _, m := range v.Members {
 		if m.isNameTaken && !m.IsTrusted {
-			text := m.Name + " is not trusted, since an earlier node had that name"
-			v.TrustWarnings = append(v.TrustWarnings, Warning{text, advice.Trust(v.trustFlags(m.Ref))})
+			v.Untrusted = append(v.Untrusted, m)
 		}
 	}
-	const unknown = "no member is named %.40q yet, so nobody is trusted under that name (--trust)"
-	for _, name := range v.trustList {
+	for _, name := range v.TrustList {
 		isMeant := func(m *Member) bool { return m.TrustEntry == name }
 		isBound := trusted.IsTaken(name, "")
 		if name != Me && name != AllMembers && !isBound && !slices.ContainsFunc(v.Known(), isMeant) {
-			v.Notes = append(v.Notes, fmt.Sprintf(unknown, name))
+			v.Notes = append(v.Notes, note.UnknownTrusted.With("name", name))
 		}
 	}
 }

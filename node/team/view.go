@@ -11,6 +11,7 @@ import (
 	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/note"
 	"caucus/node/queue"
 	"caucus/node/team/compare"
 	"caucus/node/vote/similarity"
@@ -49,7 +50,7 @@ type View struct {
 	Voters        []*Member // Members, except those whose model predicts something else
 	Away          []*Member // offline members that were seen in the last days
 	Labels        []string  // the union of the voters' labels; ballots index into it
-	Notes         []string  // warnings about the team, added to each ensemble prediction
+	Notes         note.List // about the team, added to each ensemble prediction
 	Labelled      int       // this field and the next three are copied from Facts
 	Learned       LearnedWeights
 	OwnValidation OwnValidation
@@ -62,9 +63,9 @@ type View struct {
 
 	Fixed api.FixedWeights // the weights that the user has fixed, by --weights or for one request; see Member.Fixed
 
-	TrustWarnings []Warning // about members that have the name of a trusted one
-	trustList     []string  // the entries of --trust
-	address       string    // see Team.Overrule
+	Untrusted []*Member // those that have the name of a trusted one, and are not that node
+	TrustList []string  // the entries of --trust
+	Address   string    // see Team.Overrule
 
 	Schema *Profile // the columns that requests have: those of this node's model, or those saved in a Packed model
 	Asked  *View    // the view to ask: this one or, if this node's model is Packed and votes alone, the packed team's
@@ -97,11 +98,12 @@ func Build(f Facts) *View {
 	f.Cards = f.cardsWithLentModels()
 	v := &View{Labelled: f.Labelled, Learned: f.Learned, weights: f.Weights, OwnValidation: f.OwnValidation, For: f.For, Role: f.role()}
 	v.replaced, v.IsAlone = make(chan struct{}), len(f.Cards) <= 1
-	v.Notes, v.isTrainingRow = slices.Clone(f.MailedNotes), f.IsTrainingRow
+	v.warn(f.MailedNotes...)
+	v.isTrainingRow = f.IsTrainingRow
 	v.Fixed = f.Fixed
-	v.address = f.address
+	v.Address = f.address
 	if f.trusted != nil {
-		v.trustList = f.trusted.names
+		v.TrustList = f.trusted.names
 	}
 	uses := map[string]int{} // how many members have each name
 	for _, m := range append([]cluster.Member{f.Self}, f.withLenders()...) {
@@ -123,7 +125,7 @@ func Build(f Facts) *View {
 		m.Factors = f.Learned.Factors(m, m.Mismatch, v.Members)
 		if m.OtherTask != "" {
 			if m.LentInUse != nil && m.LentInUse.Mailed {
-				v.Notes = append(v.Notes, "the exported model of "+m.Name+" does not vote: "+m.OtherTask)
+				v.warn("the exported model of " + m.Name + " does not vote: " + m.OtherTask)
 			}
 			continue
 		}
@@ -134,12 +136,12 @@ func Build(f Facts) *View {
 	}
 	for _, m := range namesakes {
 		m.HasNamesake = true
-		v.Notes = append(v.Notes, m.Name+": "+m.NamesakeNote())
+		v.warn(m.Name + ": " + m.NamesakeNote())
 	}
 	if outdated != nil {
-		v.Notes = append(v.Notes, phrase.Names(outdated)+" should update Caucus: version 0.1.0 shares no centroids, which similarity weighting needs")
+		v.warn(phrase.Names(outdated) + " should update Caucus: version 0.1.0 shares no centroids, which similarity weighting needs")
 	}
-	v.Notes = append(v.Notes, v.noGainNotes()...)
+	v.warn(v.noGainNotes()...)
 	v.Similarity = sync.OnceValue(func() *similarity.Index { return SimilarityIndex(v.Voters, (*Member).CanVote) })
 	v.Findings = sync.OnceValue(func() []api.Difference { return compare.Differences(v.files()) })
 	v.Fingerprint, v.skew = v.fingerprint(), meanSkew(v.Voters)
@@ -156,6 +158,9 @@ func Build(f Facts) *View {
 	v.addPublicView(f)
 	return v
 }
+
+// warn adds warnings that anyone may read who can see this view.
+func (v *View) warn(texts ...string) { v.Notes = append(v.Notes, note.Warnings(texts...).Public()...) }
 
 func (f Facts) member(where cluster.Member) *Member {
 	m := &Member{Member: where}

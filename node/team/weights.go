@@ -7,7 +7,6 @@ import (
 
 	"gonum.org/v1/gonum/floats"
 
-	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/input"
@@ -21,18 +20,11 @@ type Weights struct {
 	Fingerprint uint64 // View.Fingerprint at that validation
 }
 
-// MeanWeights returns the reply of GET /weights. Its weights are those that vote in this view, even if the last
+// MeanWeights returns the figures of GET /weights. Its weights are those that vote in this view, even if the last
 // validation had other voters, or no rows to average over.
 func (v *View) MeanWeights() api.Weights {
 	out := v.weights.Weights
 	out.Worth = v.EnsembleGain()
-	out.Notes = slices.Concat([]string{v.DisputeWarning().ForOwner(), v.MutedWarning(v.Voters...).ForOwner()}, out.Notes)
-	out.Notes = slices.Concat(out.Notes, v.copiesNotes(), v.Asked.Notes)
-	for _, w := range v.TrustWarnings {
-		out.Notes = append(out.Notes, w.ForOwner())
-	}
-	out.Advice = v.Advice()
-	out.Notes = slices.DeleteFunc(out.Notes, func(note string) bool { return note == "" })
 
 	hasCounts := slices.ContainsFunc(out.Members, func(m api.MemberWeight) bool { return m.Counts > 0 })
 	var counts []float64
@@ -121,22 +113,6 @@ func (v *View) sharesOfAnyRow() []float64 {
 		}
 	}
 	return shares
-}
-
-// copiesNotes names the voters that share a vote.
-func (v *View) copiesNotes() (notes []string) {
-	names := make([][]string, len(v.Members)+1) // by CopyID
-	for _, m := range v.Voters {
-		if m.CanVote() && !v.IsFixed() {
-			names[m.CopyID] = append(names[m.CopyID], m.Name)
-		}
-	}
-	for _, copies := range names[1:] {
-		if len(copies) > 1 {
-			notes = append(notes, phrase.NamesAnd(copies)+" are copies of one model, and share one vote")
-		}
-	}
-	return notes
 }
 
 // CopyOf names another member that has the same model as m, or returns "". Of several copies, each names the next one.

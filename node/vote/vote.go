@@ -64,6 +64,7 @@ type Result struct {
 	Close          bool    // in regression: no two votes differ by more than the typical prediction error
 
 	Weights    []float64 // each ballot's share of the prediction; they add up to 1
+	Untrimmed  []float64 // in regression: the weights before the trimmed mean
 	SelfWeight float64   // share of the prediction reserved for this node's vote; included in Weights
 }
 

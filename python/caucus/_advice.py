@@ -7,7 +7,9 @@ import re
 import shlex
 import sys
 import warnings
-from typing import Any
+from typing import Any, NamedTuple
+
+from ._fixes import with_fix
 
 PLAIN = {"--lend=false": "lend=False", "--lend": "lend=True"}
 PLAIN |= {"--feature-names": "columns=", "--label-names": "labels=", "--data": "X and y"}
@@ -19,6 +21,9 @@ TERMINAL_ONLY = re.compile(r" [^.?]*--upstream[^.]*--join\.")
 SERVE_WITH = re.compile(r'caucus serve YOUR\.csv --with (".*")')
 SET_LIST = re.compile(r"""caucus set --(trust|weights) ((?:"[^"]*"|'[^']*'|\\'|[^\s"'\\])+) --node localhost:\d+""")
 CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")
+
+# The codes of notes that say that votes or weights are missing.
+LOSSES = {"members_offline", "weights_pending", "not_lent"}
 
 told: set[tuple[str, str]] = set()  # the URL of a node, and a note of it
 
@@ -53,15 +58,39 @@ def _argument(flag: re.Match[str]) -> str:
     return f"{name}={value}" if is_python else f'{name}="{value}"'
 
 
+class Note(NamedTuple):
+    """A note of a reply, in the words of a notebook."""
+
+    text: str
+    code: str
+    is_warning: bool
+
+
+def notes_of(reply: dict[str, Any]) -> list[Note]:
+    """Return the notes of a reply. Only one without a code, as from an older node, can have a flag in its text."""
+    details = reply.get("note_details", [])
+    notes = []
+    for i, text in enumerate(reply.get("notes") or []):
+        detail = details[i] if i < len(details) else {}
+        code = detail.get("code", "")
+        if code and "fix" in detail:
+            text = with_fix(text, detail["fix"])
+        notes.append(Note(CONTROL.sub("", text) if code else in_python(text), code, detail.get("severity") != "hint"))
+    return notes
+
+
 def warn_about(url: str, reply: dict[str, Any]) -> None:
-    """Show the notes of a reply that this node has not given before. Show all while votes or weights are missing."""
+    """Show the warnings of a reply that this node has not given before, and each time that votes or weights are missing."""
     lost = [vote for vote in reply["votes"] if vote["outcome"] in ("offline", "timeout", "error", "busy")]
-    notes = [f"the vote of {vote['name']} is missing: {vote.get('reason', vote['outcome'])}" for vote in lost]
-    notes += reply.get("notes", [])  # one of these names who was not invited
-    for note in notes:
-        if lost or reply.get("missing") or reply.get("weights_pending") or (url, note) not in told:
-            told.add((url, note))
-            warnings.warn(in_python(note), stacklevel=_level_of_user())
+    for vote in lost:
+        text = f"the vote of {vote['name']} is missing: {vote.get('reason', vote['outcome'])}"
+        warnings.warn(in_python(text), stacklevel=_level_of_user())
+    is_partial = lost or reply.get("missing") or reply.get("weights_pending")
+    for note in notes_of(reply):
+        may_be_loss = note.code in LOSSES or "note_details" not in reply
+        if note.is_warning and (is_partial and may_be_loss or (url, note.text) not in told):
+            told.add((url, note.text))
+            warnings.warn(note.text, stacklevel=_level_of_user())
 
 
 def warn_once(url: str, topic: str, note: str) -> None:

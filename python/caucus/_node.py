@@ -12,7 +12,7 @@ from html import escape
 from typing import Any
 
 from . import _columnar as columnar
-from ._advice import forget, in_python
+from ._advice import forget, in_python, notes_of
 from ._copies import save
 from ._labels import values_of
 from ._overrule import checked_threshold
@@ -87,7 +87,9 @@ class Node(contextlib.AbstractContextManager):
 
     def __getattr__(self, name: str) -> str:
         if name != "password":
-            raise AttributeError(f"{type(self).__name__!r} object has no attribute {name!r}")
+            pointer = f". To predict, use caucus.Classifier(node).{name}(X) or caucus.Regressor(node).predict(X)"
+            is_guess = name in ("predict", "predict_proba")
+            raise AttributeError(f"{type(self).__name__!r} object has no attribute {name!r}{pointer * is_guess}")
         self._find_password()
         return self.password
 
@@ -179,9 +181,9 @@ class Node(contextlib.AbstractContextManager):
             raise RuntimeError(before["fixed"] or "this node is too old for set(): update Caucus there")
         if request:
             now = json.loads(self._request("/settings?lasting=true", json.dumps(request).encode(), None, "", "PATCH"))
-        for note in now["notes"]:
-            if note not in before["notes"]:
-                warnings.warn(in_python(note), stacklevel=2)
+        for note in notes_of(now):
+            if note.is_warning and note not in notes_of(before):
+                warnings.warn(note.text, stacklevel=2)
         self.name = now["settings"]["name"]
         return keywords_of(now["settings"])
 

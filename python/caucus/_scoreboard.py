@@ -5,9 +5,10 @@ import io
 from html import escape
 from typing import Any
 
-from ._advice import CONTROL, in_python, warn_each_time
+from ._advice import CONTROL, in_python, notes_of, warn_each_time
 from ._answers import answers_of
 from ._cells import names_of, rows_of, word
+from ._fixes import with_fix
 from ._ids import ids_in_index
 
 # codes of findings
@@ -36,8 +37,7 @@ class Scoreboard(dict[str, Any]):
         """
         import pandas
 
-        routine = [f"Note: {finding['text']}" for finding in self.get("findings", []) if finding["code"] == "rows_sent"]
-        if notes := [note for note in self._notes() if note not in routine]:
+        if notes := self._notes(with_hints=False):
             warn_each_time("\n".join(notes))
         lines = _board_scores(self["board"]) if self._shows_board() else _scores(self)
         return pandas.DataFrame(lines, columns=None if lines else ["name"]).set_index("name")
@@ -60,20 +60,25 @@ class Scoreboard(dict[str, Any]):
         lines = [[_line_label(line), *(line["text"].get(title, "") for title in titles)] for line in cells["lines"]]
         return [["name", *(labels.get(title, title) for title in titles)], *lines]
 
-    def _notes(self) -> list[str]:
+    def _notes(self, with_hints: bool = True) -> list[str]:
         if self._shows_board():
             note = self["board"].get("note")
-            return [f"Note: {note}."] if note else []
-        notes = [f"{member['name']}: {member['note']}." for member in self["members"] or [] if "note" in member]
-        return notes + [f"Note: {note}" for note in self.get("notes", [])]
+            return [in_python(f"Note: {note}.")] if note else []
+        remarks = [in_python(f"{m['name']}: {m['note']}.") for m in self["members"] or [] if "note" in m]
+        notes = notes_of(self)
+        hints = [f"Hint: {note.text}" for note in notes if with_hints and not note.is_warning]
+        return remarks + [f"Note: {note.text}" for note in notes if note.is_warning] + hints[:1]
 
     def _sentences(self) -> list[str]:
         if self._shows_board():
             title = "Scores for {target} on the hidden test set of {keeper} ({rows:,} rows).".format(**self["board"])
-            return [in_python(sentence) for sentence in [title, *self._notes()]]
+            return [in_python(title), *self._notes()]
         needs_rows = any(finding["code"] in NEEDS_NEW_ROWS for finding in self.get("findings", []))
-        said = [self.get("about"), self["verdict"], *self._notes()]
-        return [in_python(sentence) for sentence in said if sentence] + [NEW_ROWS] * needs_rows
+        verdict = self["verdict"]
+        for fix in self.get("advice", []):
+            verdict = with_fix(verdict, fix)
+        said = [in_python(sentence) for sentence in (self.get("about"), verdict) if sentence]
+        return said + self._notes() + [NEW_ROWS] * needs_rows
 
     def __repr__(self) -> str:
         table = self._table()

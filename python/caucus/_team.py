@@ -196,6 +196,7 @@ class Team:
             overlap += reply.get("overlap", 0)
             if reply.get("not_joined"):
                 note = reply["notes"].pop(0)
+                del reply.get("note_details", [])[:1]
                 if not has_warned:
                     warn_each_time(note)
                 has_warned = True

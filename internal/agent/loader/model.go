@@ -25,6 +25,7 @@ import (
 	"caucus/node/addon/pack"
 	"caucus/node/api/shell"
 	"caucus/node/model/lent"
+	"caucus/node/note"
 )
 
 // OpenModel fits, loads or connects to a node's model, and opens its training table if that is known. If joins is true, a
@@ -122,8 +123,8 @@ func ReadModelFile(path string) ([]byte, error) {
 	return b, err
 }
 
-// OpenTable reads a table and prints the reader's notes about it. Pass notes that the user has already seen to skip them.
-func (l Loader) OpenTable(d Spec, printed ...string) (*dataset.Dataset, error) {
+// OpenTable reads a table and prints the reader's notes about it.
+func (l Loader) OpenTable(d Spec) (*dataset.Dataset, error) {
 	if !d.HasTable() {
 		drops := slices.ContainsFunc(d.Drop, func(name string) bool { return !slices.Contains(d.Optional, name) })
 		hasOtherTarget := d.Label != "" && ml.ColumnKey(d.Label) != ml.ColumnKey(dataset.Iris().Target)
@@ -156,7 +157,8 @@ func (l Loader) OpenTable(d Spec, printed ...string) (*dataset.Dataset, error) {
 		return nil, fmt.Errorf("there is no file %s (--data iris trains on Iris instead). %w", d.Data, advice.ChooseData)
 	}
 	if err == nil && !d.IsQuiet {
-		l.Terminal.Notes(slices.DeleteFunc(slices.Clone(t.Notes), func(note string) bool { return slices.Contains(printed, note) }))
+		l.Terminal.Notes(t.Notes)
+		l.Terminal.Show(note.Hints(t.Hints...)...)
 		l.Terminal.Advised(t.Advice)
 	}
 	return t, err

@@ -18,7 +18,7 @@ func TestNoColumnBecomesAFlag(t *testing.T) {
 func TestSingleNoteIfAllTeammatesHaveAnotherTask(t *testing.T) {
 	other := func(name string) api.Member { return api.Member{Name: name, State: api.OtherTask, Reason: "why"} }
 	self, fits := api.Member{State: api.Online}, api.Member{State: api.Online}
-	if notes := MemberNotes(api.Members{Members: []api.Member{self, other("ana"), other("bo")}}); len(notes) != 1 || !strings.Contains(notes[0], "your own table") {
+	if notes := MemberNotes(api.Members{Members: []api.Member{self, other("ana"), other("bo")}}); len(notes) != 1 || !strings.Contains(notes[0].Text, "your own table") {
 		t.Error(notes)
 	}
 	if notes := MemberNotes(api.Members{Members: []api.Member{self, other("ana"), other("bo"), fits}}); len(notes) != 2 {

@@ -6,9 +6,11 @@ import (
 	"strings"
 
 	"caucus"
+	"caucus/internal/advice"
 	"caucus/internal/terminal"
 	"caucus/node/api"
 	"caucus/node/api/shell"
+	"caucus/node/note"
 )
 
 // MemberScore formats a member's score and its confidence interval. Each is empty if it was not measured.
@@ -48,18 +50,19 @@ func labelledScore(s api.LabelledScore) string {
 }
 
 // MemberNotes returns notes about the members. Differences between their tables are left to FindingNotes.
-func MemberNotes(team api.Members) (notes []string) {
-	notes = append(misfitNotes(team.Members), team.AdminNotes...)
+func MemberNotes(team api.Members) note.List {
+	notes := note.Warnings(append(misfitNotes(team.Members), team.AdminNotes...)...)
 	for _, m := range team.Members {
-		if note := whoUpdates(team.Members[0], m); note != "" {
-			notes = append(notes, note)
+		if text := whoUpdates(team.Members[0], m); text != "" {
+			notes = append(notes, note.Warning("%s", text))
 		}
 		if m.Asks != "" {
-			notes = append(notes, m.Name+" sends its input rows to "+m.Asks)
+			notes = append(notes, note.Warning("%s sends its input rows to %s", m.Name, m.Asks))
 		}
-		for _, note := range m.Notes {
-			if !slices.ContainsFunc(team.Differences, func(d api.Difference) bool { return d.Text == note }) {
-				notes = append(notes, m.Name+": "+note)
+		for _, n := range m.NoteList() {
+			if !slices.ContainsFunc(team.Differences, func(d api.Difference) bool { return d.Text == n.Text }) {
+				n.Text = m.Name + ": " + n.Text
+				notes = append(notes, n)
 			}
 		}
 	}
@@ -82,8 +85,8 @@ func NonVoterNotes(team api.Members) []string {
 	if notes == nil || slices.ContainsFunc(team.Members[1:], func(m api.Member) bool { return m.State == api.Online }) {
 		return notes
 	}
-	for _, note := range team.Members[0].Notes {
-		notes = append(notes, team.Members[0].Name+": "+note)
+	for _, text := range team.Members[0].Notes {
+		notes = append(notes, team.Members[0].Name+": "+text)
 	}
 	return notes
 }
@@ -118,14 +121,15 @@ func whoUpdates(self, m api.Member) string {
 
 // FindingNotes returns notes on up to five differences between the members' tables. It skips members that predict something
 // else, since MemberNotes lists those.
-func FindingNotes(differences []api.Difference) (notes []string) {
+func FindingNotes(differences []api.Difference) (notes note.List) {
 	for _, d := range differences {
 		if d.Kind != api.InTask && len(notes) < 5 {
-			notes = append(notes, d.Text)
+			notes = append(notes, note.Warning("%s", d.Text))
 		}
 	}
 	if len(differences) > 0 {
-		notes = append(notes, "To compare the members' tables, run: "+terminal.Program()+" compare")
+		compare := advice.Advice{Text: "To compare them, run: " + terminal.Program() + " compare"}
+		notes = append(notes, note.Hint("the members' tables differ").WithFix(compare))
 	}
 	return notes
 }

@@ -20,6 +20,7 @@ import (
 	"caucus/ml/table"
 	"caucus/ml/tablefile"
 	"caucus/node/api"
+	"caucus/node/note"
 )
 
 // A File describes a batch prediction: the input file, and how to write the output.
@@ -39,6 +40,7 @@ type File struct {
 // A Screen holds the callbacks that show messages and progress to the user.
 type Screen struct {
 	Say      func(format string, args ...any)
+	Show     func(...note.Note)
 	Progress func(what string) func(part float64)
 	Escaped  func(*os.File) io.Writer // returns a writer that escapes control characters, unless the file is a regular one
 }
@@ -116,6 +118,7 @@ func (j *job) prepare(ctx context.Context, connect func() (*api.Client, error)) 
 		j.followSample()
 	}
 	j.summary = summary{File: &j.File, number: j.card.Number != nil, reasons: map[string]string{}, silent: map[string]int{}}
+	j.summary.hasChosenFor = j.options.For != "" || j.card.For != ""
 	return nil
 }
 
@@ -134,9 +137,7 @@ func (j *job) run(ctx context.Context) error {
 	if j.Save != "" && j.out != nil {
 		err = errors.Join(err, output.Close(j.out))
 	}
-	for _, note := range j.summary.notes { // print notes even on failure: they may explain the error
-		j.Say("Note: %s", note)
-	}
+	j.Show(j.summary.notes...) // even on failure: they may explain the error
 	if done := j.summary.resumed + j.summary.rows; err != nil && j.Save != "" && done > 0 {
 		j.Say("\n%s has the predictions for %s. To continue, run the same command with --resume.", j.csvPath(), ml.CountRows(done))
 	}

@@ -35,9 +35,7 @@ func (f File) PredictWith(ctx context.Context, card ml.Card, predict func(api.Ta
 	if j.Save != "" && j.out != nil {
 		err = errors.Join(err, output.Close(j.out))
 	}
-	for _, note := range j.summary.notes {
-		j.Say("Note: %s", note)
-	}
+	j.Show(j.summary.notes...)
 	if err != nil || j.format == csvFormat {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 	"caucus/ml/table"
 	"caucus/ml/tablefile"
 	"caucus/node/api"
+	"caucus/node/note"
 )
 
 // imagesPerRequest is small enough for a smooth progress bar and for a slow network.
@@ -98,7 +99,7 @@ func (j *job) openImages(ctx context.Context, file *os.File) (err error) {
 func (j *job) nextImages(ctx context.Context, from, rows int) []string {
 	j.progress(float64(from+rows) / float64(len(j.images)))
 	found, notes := imageCells(ctx, j.client, j.images[from:from+rows])
-	j.summary.notes = append(j.summary.notes, notes...)
+	j.summary.notes = append(j.summary.notes, note.Warnings(notes...)...)
 	return found
 }
 

@@ -16,6 +16,7 @@ import (
 	"caucus/ml/images"
 	"caucus/ml/tablefile"
 	"caucus/ml/tablefile/parquetfile"
+	"caucus/node/note"
 )
 
 // Stdin is the path that means standard input.
@@ -147,7 +148,7 @@ func (j *job) scanInput() error {
 		return err
 	}
 	j.forms, err = tablefile.ScanForms(whole)
-	j.summary.notes = whole.Notes()
+	j.summary.notes = note.Warnings(whole.Notes()...)
 	if whole.NeedsBOM() {
 		j.bom = utf8BOM
 	}

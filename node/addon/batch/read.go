@@ -63,5 +63,5 @@ func Read(ctx context.Context, path string, card api.Card) (*api.File, error) {
 		return nil, api.NewProblem(http.StatusRequestEntityTooLarge, "this file is too large for the web UI. Split it, or use a terminal: caucus consensus FILE --save OUT.csv")
 	}
 	pictures, notes := imageCells(ctx, j.client, j.images)
-	return &api.File{CSV: text, Forms: j.forms, NeedsBOM: j.bom != "", Notes: append(j.summary.notes, notes...), Pictures: pictures}, err
+	return &api.File{CSV: text, Forms: j.forms, NeedsBOM: j.bom != "", Notes: append(j.summary.notes.Texts(), notes...), Pictures: pictures}, err
 }

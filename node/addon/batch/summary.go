@@ -8,8 +8,10 @@ import (
 	"strconv"
 	"strings"
 
+	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/note"
 )
 
 // summary collects the statistics that are printed at the end of a run.
@@ -17,8 +19,10 @@ type summary struct {
 	*File                     // the settings of the run
 	members []string          // members that have a vote column
 	reasons map[string]string // each member's latest reason for not voting
-	notes   []string
+	notes   note.List
 	number  bool // the team predicts a number
+
+	hasChosenFor bool // the request or the node says whose rows these are
 
 	empty       int // rows without a prediction
 	rows, clear int
@@ -109,7 +113,7 @@ func (s *summary) show() {
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.reasons)) {
 		if !slices.Contains(s.members, name) {
-			s.Say("Note: %s joined later. Its votes count, but have no column.", name)
+			s.Show(note.Hint("%s joined later. Its votes count, but have no column.", name))
 		}
 	}
 	s.showCounts()
@@ -117,8 +121,9 @@ func (s *summary) show() {
 		s.Say("The latter include %s without a prediction.", ml.CountRows(s.empty))
 	}
 	s.showSure()
-	if s.differ > 0 {
-		s.Say("These predictions are for rows like your own. Weighted for anyone, the ensemble differs on %s of %s (--for anyone).", thousands(s.differ), ml.CountRows(s.asked))
+	if s.differ > 0 && !s.hasChosenFor {
+		const text = "the self weight changes %s of these %s predictions, which suits rows like your own"
+		s.Show(note.Hint(text, thousands(s.differ), thousands(s.asked)).WithFix(advice.ForAnyone))
 	}
 	for _, name := range s.members {
 		if n := s.silent[name]; n > 0 {
@@ -148,18 +153,16 @@ func (s *summary) showCounts() {
 	}
 }
 
-// showSure tells the user which column has the confidence, or how to get one.
+// showSure says which column has the confidence, or that it is unknown.
 func (s *summary) showSure() {
 	switch {
 	case s.Like != "": // --sure cannot be combined with --like
 	case s.Sure && s.number:
-		s.Say("The column %s has the half-width of each 90%% prediction interval.", api.OffColumn)
+		s.Show(note.Hint("the column %s has the half-width of each 90%% prediction interval", api.OffColumn))
 	case s.Sure:
-		s.Say("The column %s has the probability of each predicted class.", api.SureColumn)
+		s.Show(note.Hint("the column %s has the probability of each predicted class", api.SureColumn))
 	case s.guessed > 0:
 		s.Say("For %s, confident only means that the votes agree. With --sure, it also requires a high probability.", ml.CountRows(s.guessed))
-	case s.clear < s.rows:
-		s.Say("--sure adds a column with the confidence of each prediction.")
 	}
 }
 
@@ -183,10 +186,8 @@ func (s *summary) addReply(reply api.ScoredTable, rows [][]string) {
 		}
 		s.reasons[v.Name] = cmp.Or(v.Reason, s.reasons[v.Name])
 	}
-	for _, note := range reply.Notes {
-		if (s.asked == len(rows) || len(s.notes) < 20) && !slices.Contains(s.notes, note) { // keep all notes of the first reply
-			s.notes = append(s.notes, note)
-		}
+	if s.asked == len(rows) || len(s.notes) < 20 { // keep all notes of the first reply
+		s.notes = s.notes.Merge(reply.NoteList()...)
 	}
 }
 

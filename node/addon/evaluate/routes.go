@@ -10,6 +10,7 @@ import (
 
 	"caucus/node/api"
 	"caucus/node/consensus"
+	"caucus/node/note"
 	"caucus/node/scoring"
 	"caucus/node/scoring/report"
 	"caucus/node/server"
@@ -132,7 +133,7 @@ func (s routes) evaluate(c *gin.Context) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	reply.Notes = append(reply.Notes, notes...)
+	reply.AddNotes(note.Warnings(notes...)...)
 	return reply, nil
 }
 
@@ -141,7 +142,7 @@ func (s routes) evaluateUpload(c *gin.Context) (any, error) {
 	var reply *api.Evaluation
 	err := s.uploads.WithTest(c, func(table api.TestTable, notes []string) (err error) {
 		if reply, err = s.evaluateTable(c, table); err == nil {
-			reply.Notes = append(notes, reply.Notes...)
+			reply.Noted = api.NewNoted(append(note.Warnings(notes...), reply.NoteList()...))
 		}
 		return err
 	})

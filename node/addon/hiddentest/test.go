@@ -228,7 +228,8 @@ func (t *Test) makeInputs(own ml.Card) error {
 		_, isNumber := ml.ReadNumber(all.Truth[i])
 		return all.Truth[i] == "" || own.Number != nil && !isNumber
 	})
-	if t.Notes = append(t.Notes, file.Notes...); len(indexes) > maxTested {
+	t.Notes = slices.Concat(t.Notes, file.Notes, file.MissingNotes())
+	if len(indexes) > maxTested {
 		t.Notes = append(t.Notes, fmt.Sprintf("the hidden test uses a sample of %d of its %d rows", maxTested, total))
 	}
 	indexes = indexes[:min(len(indexes), maxTested)]

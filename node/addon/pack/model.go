@@ -54,16 +54,16 @@ func (m model) Predict(ctx context.Context, values []ml.Row) ([]ml.Prediction, e
 		return nil, nil
 	}
 	asked := input.Rows{Names: input.NewNames(ml.Names(m.Card().Columns)), Values: values}
-	batch := consensus.Ask(ctx, m.view, asked, consensus.Options{WaitAll: true, MinTimeout: api.MaxWait}).Batch()
+	round := consensus.Ask(ctx, m.view, asked, consensus.Options{WaitAll: true, MinTimeout: api.MaxWait})
 	predictions := make([]ml.Prediction, len(values))
-	for i, r := range batch.Results {
-		switch {
-		case r.Prediction == nil:
-			predictions[i].Abstain = cmp.Or(batch.Votes[0].Reason, "no packed model votes on this row")
-		case len(batch.Classes) == 0:
-			predictions[i].Number = *r.Prediction
+	for i := range predictions {
+		switch result := round.Count(i); {
+		case result.Label < 0:
+			predictions[i].Abstain = cmp.Or(round.Voters[0].Reason, "no packed model votes on this row")
+		case len(m.view.Labels) == 0:
+			predictions[i].Number = result.Number
 		default:
-			predictions[i] = ml.Prediction{Label: int(*r.Prediction), Probabilities: r.Shares}
+			predictions[i] = ml.Prediction{Label: result.Label, Probabilities: result.Shares}
 		}
 	}
 	return predictions, ctx.Err()

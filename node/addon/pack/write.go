@@ -22,6 +22,7 @@ import (
 	"caucus/ml/modelfile"
 	"caucus/ml/onnx"
 	"caucus/node/api"
+	"caucus/node/consensus/wording"
 	"caucus/node/model/lent"
 	"caucus/node/team"
 )
@@ -115,12 +116,10 @@ func Write(v *team.View, own Own, policy Policy) (*api.Pack, error) {
 	if out.Learnt && len(members) < len(v.Voters) { // Reason and Margin described the full team, and some voters are missing
 		f.Learned.Reason, f.Learned.Margin = "the weights were fitted on labelled rows", 0
 	}
-	out.Notes = slices.Concat(out.Notes, v.Notes) // such as a misspelt name in --weights, which the pack cannot repeat
+	out.Notes = slices.Concat(out.Notes, v.Notes.Texts()) // such as a misspelt name in --weights, which the pack cannot repeat
 	f.renumberWeights(ids)
 	packed := slices.DeleteFunc(slices.Clone(v.Voters), func(m *team.Member) bool { return ids[m.ID] == "" })
-	if note := v.MutedWarning(packed...).ForOwner(); note != "" {
-		out.Notes = append(out.Notes, note)
-	}
+	out.Notes = append(out.Notes, wording.Muted(v, packed...).Texts()...)
 	for _, m := range members {
 		m.Card.Credit, m.Card.Asks, m.Card.Edition = withNewIDs(m.Card.Credit, ids), "", team.Edition{}
 		if digest := m.Card.Digest; digest != "" { // the table's hash is private: replace it by an id that is equal for equal tables
@@ -201,7 +200,7 @@ func (f *file) fixWeights(v *team.View, ids map[identity.ID]identity.ID) error {
 		}
 	}
 	if !hasWeight {
-		return fmt.Errorf("every model that can be packed has the weight 0. %w", v.WeightAdvice(cmp.Or(first, v.Self)))
+		return fmt.Errorf("every model that can be packed has the weight 0. %w", wording.WeightAdvice(v, cmp.Or(first, v.Self)))
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/tablefile"
 	"caucus/node/api"
+	"caucus/node/note"
 )
 
 const shownRows, shownLabels = 8, 50
@@ -26,7 +27,10 @@ func (s *Store) Preview(path string, o dataset.Options) (api.Preview, error) {
 		return p, nil
 	}
 	p.Count, p.Label, p.Pictures = t.Len(), t.AnswerName, t.InFile == nil
-	p.Notes, p.Advice = append(p.Notes, s.StripDirs(t.Notes)...), t.Advice
+	noted := api.NewNoted(append(note.Warnings(s.StripDirs(t.Notes)...), note.Hints(t.Hints...)...))
+	p.Notes = append(p.Notes, noted.Notes...)
+	p.NoteDetails = noted.NoteDetails
+	p.Advice = t.Advice
 	counts := make([]int, len(t.Labels))
 	for _, label := range t.Y {
 		counts[label]++

@@ -71,10 +71,13 @@ func Columns(names []string) string {
 var separators = strings.NewReplacer(",", "_", "\n", "_")
 
 // List returns the quoted value of a flag that takes a list, which is one line of CSV.
-func List(items []string) string {
+func List(items []string) string { return Quote(CSV(items)) }
+
+// CSV is List without the quotes for a shell.
+func CSV(items []string) string {
 	var line strings.Builder
 	_ = csv.NewWriter(&line).WriteAll([][]string{items}) // a Builder cannot fail
-	return Quote(strings.TrimSuffix(line.String(), "\n"))
+	return strings.TrimSuffix(line.String(), "\n")
 }
 
 // Call quotes a program's path so that the shell runs it as a command.

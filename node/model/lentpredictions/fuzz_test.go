@@ -11,6 +11,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/train"
 	"caucus/node/consensus"
+	"caucus/node/consensus/reply"
 	"caucus/node/input"
 	"caucus/node/model/lentpredictions"
 	"caucus/node/team"
@@ -57,11 +58,11 @@ func vote(t testing.TB, m ml.Model, asked input.Rows) (predicted int) {
 		Self:  cluster.Member{ID: "bo", Name: "bo", Online: true},
 		Cards: map[identity.ID]*team.Profile{"bo": team.NewProfile(team.Card{Card: m.Card()}, 0, m)},
 	})
-	reply := consensus.Ask(t.Context(), view, asked, consensus.Options{WaitAll: true}).Batch()
-	if _, err := json.Marshal(reply); err != nil { // fails for NaN and infinity
+	batch := reply.Batch(consensus.Ask(t.Context(), view, asked, consensus.Options{WaitAll: true}))
+	if _, err := json.Marshal(batch); err != nil { // fails for NaN and infinity
 		t.Error(err)
 	}
-	for _, r := range reply.Results {
+	for _, r := range batch.Results {
 		if r.Prediction == nil {
 			continue
 		}

@@ -7,7 +7,8 @@ import (
 	"strconv"
 	"testing"
 
-	"caucus/node/scoring/finding"
+	"caucus/node/api"
+	"caucus/node/note"
 	"caucus/node/scoring/metrics"
 	"caucus/node/vote"
 )
@@ -60,7 +61,8 @@ func TestTheVerdictSaysIfNoModelBeatsTheBaseline(t *testing.T) {
 			random := rand.New(rand.NewPCG(1, 2))
 			said := 0
 			for range 100 {
-				if slices.ContainsFunc(c.score(random, c.rows, c.skill).Evaluation().Findings, finding.NoBetter.Is) {
+				isNoBetter := func(f api.EvaluationFinding) bool { return f.Code == note.NoBetter.Code }
+				if slices.ContainsFunc(c.score(random, c.rows, c.skill).Evaluation().Findings, isNoBetter) {
 					said++
 				}
 			}

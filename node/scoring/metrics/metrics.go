@@ -11,7 +11,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/scoring/finding"
+	"caucus/node/note"
 	"caucus/node/vote"
 )
 
@@ -245,10 +245,13 @@ func (b *Accumulator) Evaluation() api.Evaluation {
 	}
 	verdict := slices.Concat(b.baselineVerdict(e), b.verdict(ranked))
 	if b.Thresholds != nil { // a verdict by accuracy would favour whoever flags the fewest rows
-		verdict = []api.EvaluationFinding{finding.Threshold.With()}
+		verdict = note.List{note.Threshold.With()}
 	}
 	notes := b.notes()
-	e.Verdict, e.Notes, e.Findings = finding.Join(verdict...), finding.Texts(notes), append(verdict, notes...)
+	e.Verdict = verdict.Join()
+	e.Advice = verdict.Fixes()
+	e.Noted = api.NewNoted(notes)
+	e.Findings = api.NewFindings(append(verdict, notes...)...)
 	return e
 }
 
@@ -275,12 +278,12 @@ func (b *Accumulator) constantBaseline() api.Score {
 	return withAccuracy(s, 1)
 }
 
-func (b *Accumulator) notes() []api.EvaluationFinding {
+func (b *Accumulator) notes() note.List {
 	switch {
 	case b.unknown == 0:
 		return nil
 	case len(b.classes) == 0:
-		return []api.EvaluationFinding{finding.NoNumber.With("rows", b.unknown)}
+		return note.List{note.NoNumber.With("rows", b.unknown)}
 	}
-	return []api.EvaluationFinding{finding.UnknownAnswer.With("rows", b.unknown, "example", b.example)}
+	return note.List{note.UnknownAnswer.With("rows", b.unknown, "example", b.example)}
 }

@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"caucus/node/api"
-	"caucus/node/scoring/finding"
 	"caucus/node/scoring/metrics"
 	"caucus/node/vote"
 )
@@ -115,7 +114,7 @@ func TestRareClassRecallIsReported(t *testing.T) {
 		m.Add(map[bool]string{true: "yes", false: "no"}[i < 4], votes)
 	}
 	e := m.Evaluation()
-	if got := fmt.Sprint(e.Joint.Accuracy, e.Always.Name, e.Always.Accuracy, finding.Texts(metrics.Rare(e, 0))); got != "0.97always no0.96 [yes is rare: the ensemble recalled 1 of its 4 rows, with 0 false positives]" {
+	if got := fmt.Sprint(e.Joint.Accuracy, e.Always.Name, e.Always.Accuracy, metrics.Rare(e, 0).Texts()); got != "0.97always no0.96 [yes is rare: the ensemble recalled 1 of its 4 rows, with 0 false positives]" {
 		t.Errorf("got %s", got)
 	}
 }
@@ -153,7 +152,7 @@ func TestRegressionMAEAndVerdict(t *testing.T) {
 func TestVerdictAdvisesForAnyoneIfMoreAccurate(t *testing.T) {
 	own := func(votes []vote.Ballot) vote.Result { return majority.Joint(votes[:1]) }
 	for letters, want := range map[string]string{
-		"wrr": "No member is significantly better than all others. ben alone beats the ensemble. With votes weighted for anyone's rows (--for anyone), the ensemble has an accuracy of 100% here.",
+		"wrr": "No member is significantly better than all others. ben alone beats the ensemble. With votes weighted for anyone's rows, the ensemble has an accuracy of 100% here. For anyone's rows: --for anyone",
 		"rww": "ana is the best member.",
 	} {
 		m := metrics.New(members, []string{"yes", "no"}, metrics.Ensembles{Joint: own, Personal: own, Anyone: majority.Joint})
@@ -170,9 +169,8 @@ func TestRareClassNoteSaysWhichEnsembleItMeans(t *testing.T) {
 	e := api.Evaluation{Classes: []string{"yes", "no"}, Joint: api.Score{Counted: 100}, Confusion: [][]int{{2, 8}, {0, 90}}}
 	e.ConfusionAnyone = [][]int{{7, 3}, {4, 86}}
 	e.Members = []api.Score{{Name: "ana", Counted: 100, Counts: 1}, {Name: "bo", CountsAnyone: new(0.5)}, {Name: "cy"}}
-	const want = "yes is rare: without bo, the ensemble recalled 2 of its 10 rows, with 0 false positives. " +
-		"Without self weight, it recalled 7 (false positives: 4). Live predictions use all votes, so their recall may differ"
-	if got := finding.Join(metrics.Rare(e, 0)...); got != want {
+	const want = "yes is rare: the ensemble recalled 2 of its 10 rows, with 0 false positives (scored without bo)"
+	if got := metrics.Rare(e, 0).Join(); got != want {
 		t.Errorf("got %s", got)
 	}
 }

@@ -2,13 +2,15 @@ package metrics
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 
+	"caucus/internal/advice"
 	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/scoring/finding"
+	"caucus/node/note"
 )
 
 const (
@@ -42,26 +44,26 @@ func (b *Accumulator) matters(difference float64) bool {
 }
 
 // verdict says which member is best, and whether the ensemble is significantly better or worse. A lone member gets none.
-func (b *Accumulator) verdict(ranked []*scorer) []api.EvaluationFinding {
+func (b *Accumulator) verdict(ranked []*scorer) note.List {
 	switch {
 	case 2*b.unknown > b.rows:
-		return []api.EvaluationFinding{finding.WrongColumn.With()}
+		return note.List{note.WrongColumn.With()}
 	case b.joint.rows == 0:
-		return []api.EvaluationFinding{finding.Nothing.With()}
+		return note.List{note.Nothing.With()}
 	case len(b.classes) > 0 && b.constantBaseline().Accuracy == 1 && len(ranked) < 2:
-		return []api.EvaluationFinding{finding.OneAnswer.With()}
+		return note.List{note.OneAnswer.With()}
 	case len(ranked) < 2:
 		return b.adviseChoice()
 	}
 	best := ranked[0]
-	found := []api.EvaluationFinding{finding.Best.With("member", best.name)}
+	found := note.List{note.Best.With("member", best.name)}
 	if slices.ContainsFunc(ranked[1:], func(m *scorer) bool { return best.lead(m) <= zSignificant }) {
-		found[0] = finding.NoBest.With()
+		found[0] = note.NoBest.With()
 	}
 	if !slices.ContainsFunc(ranked, func(m *scorer) bool { return m.lead(b.joint) >= -zSignificant }) {
-		found = append(found, finding.TeamIsBest.With())
+		found = append(found, note.TeamIsBest.With())
 	} else if best.lead(b.joint) > zBestAlone {
-		found = append(found, finding.AloneIsBest.With("member", best.name))
+		found = append(found, note.AloneIsBest.With("member", best.name))
 	}
 	return append(found, b.adviseChoice()...)
 }
@@ -69,7 +71,7 @@ func (b *Accumulator) verdict(ranked []*scorer) []api.EvaluationFinding {
 // baselineVerdict says if no member or ensemble is clearly better than the baseline. The AUC and R² count too, since a
 // rare class or a weak signal hardly shows in the accuracy or the MAE. It uses only figures that the leaderboard shows:
 // a paired test could reveal a small count of the confusion matrix.
-func (b *Accumulator) baselineVerdict(e api.Evaluation) []api.EvaluationFinding {
+func (b *Accumulator) baselineVerdict(e api.Evaluation) note.List {
 	isNumber := e.Always.Number != nil
 	isConstant := e.Always.Accuracy == 1 || isNumber && e.Always.Number.Error == 0
 	if e.Joint.Counted < minBaselineRows || isConstant || 2*b.unknown > b.rows {
@@ -95,11 +97,11 @@ func (b *Accumulator) baselineVerdict(e api.Evaluation) []api.EvaluationFinding 
 	if slices.ContainsFunc(scores, beatsBaseline) {
 		return nil
 	}
-	return []api.EvaluationFinding{finding.NoBetter.With()}
+	return note.List{note.NoBetter.With()}
 }
 
 // adviseChoice recommends --for me or --for anyone if that scores significantly better on these rows.
-func (b *Accumulator) adviseChoice() []api.EvaluationFinding {
+func (b *Accumulator) adviseChoice() note.List {
 	audience, ensemble := api.ForMe, b.personal
 	if b.anyone.loss < b.personal.loss {
 		audience, ensemble = api.ForAnyone, b.anyone
@@ -111,18 +113,22 @@ func (b *Accumulator) adviseChoice() []api.EvaluationFinding {
 	if len(b.classes) > 0 {
 		score = 1 - score
 	}
-	return []api.EvaluationFinding{finding.ChooseFor.With("for", audience, "number", len(b.classes) == 0, "score", score)}
+	fix := advice.ForMe
+	if audience == api.ForAnyone {
+		fix = advice.ForAnyone
+	}
+	return note.List{note.ChooseFor.With("for", audience, "number", len(b.classes) == 0, "score", score).WithFix(fix)}
 }
 
 // Rare reports the ensemble prediction's true and false positives for rare labels, which accuracy hides. For privacy, the
 // sentences give no row count below minRows.
-func Rare(e api.Evaluation, minRows int) (found []api.EvaluationFinding) {
+func Rare(e api.Evaluation, minRows int) (found note.List) {
 	for l, label := range e.Classes {
 		rows, right, falseAlarms := countsOf(e.Confusion, l)
 		switch {
 		case rows == 0 || 2*rows*len(e.Classes) >= e.Joint.Counted || len(found) == ml.MaxNamedColumns:
 		case rows < minRows:
-			found = append(found, finding.TooRare.With("label", label, "least", minRows))
+			found = append(found, note.TooRare.With("label", label, "least", minRows))
 		default:
 			values := []any{"label", label, "rows", rows, "found", right, "false_alarms", falseAlarms, "least", minRows}
 			if known, anyone, alarms := countsOf(e.ConfusionAnyone, l); known > 0 && anyone != right {
@@ -131,10 +137,34 @@ func Rare(e api.Evaluation, minRows int) (found []api.EvaluationFinding) {
 			if names := unmeasuredVoters(e); names != nil {
 				values = append(values, "without", phrase.NamesAnd(names))
 			}
-			found = append(found, finding.RareLabel.With(values...))
+			found = append(found, note.RareLabel.With(values...))
 		}
 	}
 	return found
+}
+
+// MissedRare returns one note for the findings of Rare. It is a warning if the recall of some class is below 50%.
+func MissedRare(found note.List) note.List {
+	if len(found) == 0 {
+		return nil
+	}
+	var labels, recalls []string
+	isMissed := false
+	for _, n := range found {
+		rows, _ := n.Values["rows"].(int)
+		right, _ := n.Values["found"].(int)
+		labels = append(labels, fmt.Sprint(n.Values["label"]))
+		recalls = append(recalls, fmt.Sprintf("%d of %d", right, rows))
+		isMissed = isMissed || 2*right < rows
+	}
+	all := found[0]
+	if len(found) > 1 {
+		all = note.RareLabels.With("labels", labels, "recalls", recalls, "without", all.Values["without"])
+	}
+	if !isMissed {
+		all = all.AsHint()
+	}
+	return note.List{all}
 }
 
 // countsOf returns a label's number of rows, true positives and false positives.

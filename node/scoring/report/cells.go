@@ -134,7 +134,7 @@ func columns(e api.Evaluation, scores []api.Score) []api.CellColumn {
 		hasWeights := slices.ContainsFunc(members, func(s api.Score) bool { return s.Counts > 0 })
 		all = append(all, api.CellColumn{Title: weight, Optional: !hasWeights})
 		if members[0].CountsAnyone != nil {
-			all = append(all, api.CellColumn{Title: weightAnyone, Optional: !hasWeights})
+			all = append(all, api.CellColumn{Title: weightAnyone, Optional: true})
 		}
 	}
 	return all

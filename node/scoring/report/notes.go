@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"caucus/node/api"
-	"caucus/node/scoring/finding"
+	"caucus/node/note"
 )
 
 const withheldNotes = "further notes are withheld, since they may reveal data. They can affect the scores: " +
@@ -13,24 +13,25 @@ const withheldNotes = "further notes are withheld, since they may reveal data. T
 // shareableNotes returns the notes of e for a report, redacted where necessary. A note without a finding is free text
 // that may quote a row, so it is withheld. The last note then says so.
 func shareableNotes(e api.Evaluation) (notes []string) {
-	withheld := slices.Clone(e.Notes)
+	isOnRareClasses := func(n note.Note) bool { return n.Code == note.RareLabels.Code } // see rareClasses
+	withheld := slices.DeleteFunc(e.NoteList(), isOnRareClasses).Texts()
 	for _, f := range e.Findings {
 		// For a test file, e.Notes names the missing features only in free text.
-		if !slices.Contains(e.Notes, f.Text) && !finding.ScoredWithout.Is(f) {
+		if !slices.Contains(e.Notes, f.Text) && f.Code != note.ScoredWithout.Code {
 			continue
 		}
 		text := f.Text
-		if finding.MayQuoteData(f) || revealsSmallCount(e, f) {
-			text = finding.Redacted(f)
+		if note.MayQuoteData(f.Code) || revealsSmallCount(e, f) {
+			text = note.Redacted(f.Code, f.Values)
 		}
 		switch {
-		case finding.RareLabel.Is(f), finding.TooRare.Is(f): // see rareClasses
+		case f.Code == note.RareLabel.Code, f.Code == note.TooRare.Code: // see rareClasses
 		case text == "":
 			continue
 		default:
 			notes = append(notes, text)
 		}
-		withheld = slices.DeleteFunc(withheld, func(note string) bool { return note == f.Text })
+		withheld = slices.DeleteFunc(withheld, func(text string) bool { return text == f.Text })
 	}
 	if len(withheld) > 0 {
 		notes = append(notes, withheldNotes)
@@ -42,9 +43,9 @@ func shareableNotes(e api.Evaluation) (notes []string) {
 func revealsSmallCount(e api.Evaluation, f api.EvaluationFinding) bool {
 	m := newMatrix(e.Confusion, e.MinRows)
 	switch {
-	case finding.Balanced.Is(f):
+	case f.Code == note.Balanced.Code:
 		return m.hasSmall()
-	case finding.LaterDates.Is(f):
+	case f.Code == note.LaterDates.Code:
 		return hasSmallClass(e)
 	}
 	rows, _ := f.Values["rows"].(int)

@@ -8,27 +8,27 @@ import (
 	"time"
 
 	"caucus/node/api"
-	"caucus/node/scoring/finding"
+	"caucus/node/note"
 	"caucus/node/scoring/report"
 )
 
 func TestReportIncludesOrRedactsEachNote(t *testing.T) {
 	const withheld = "further notes are withheld"
-	future := func(rows int) api.EvaluationFinding {
-		return api.EvaluationFinding{Code: "future", Text: "a caveat", Values: map[string]any{"rows": rows}}
+	future := func(rows int) note.Note {
+		return note.Note{Code: "future", Text: "a caveat", Values: map[string]any{"rows": rows}}
 	}
 	for name, c := range map[string]struct {
-		note    api.EvaluationFinding
+		note    note.Note
 		instead string
 	}{
-		"narrow CIs":           {finding.UngroupedLabelled.With(), ""},
-		"missing feature":      {finding.ScoredWithout.With("member", "bo", "columns", "age"), ""},
-		"large count":          {finding.KnownPersons.With("rows", 50, "column", "id"), ""},
-		"small count":          {finding.KnownPersons.With("rows", 2, "column", "id"), "some new rows had the same id as"},
-		"small remainder":      {finding.EqualRows.With("rows", 98), "some rows"},
-		"quoted cell":          {finding.UnknownAnswer.With("rows", 50, "example", "gout"), "true class of some rows"},
-		"quoted error":         {finding.MissingVotes.With("who", "bo (age 104)"), "on all rows."},
-		"rate of a small cell": {finding.Balanced.With("balanced", 0.9), withheld},
+		"narrow CIs":           {note.UngroupedLabelled.With(), ""},
+		"missing feature":      {note.ScoredWithout.With("member", "bo", "columns", "age"), ""},
+		"large count":          {note.KnownPersons.With("rows", 50, "column", "id"), ""},
+		"small count":          {note.KnownPersons.With("rows", 2, "column", "id"), "some new rows had the same id as"},
+		"small remainder":      {note.EqualRows.With("rows", 98), "some rows"},
+		"quoted cell":          {note.UnknownAnswer.With("rows", 50, "example", "gout"), "true class of some rows"},
+		"quoted error":         {note.MissingVotes.With("who", "bo (age 104)"), "on all rows."},
+		"rate of a small cell": {note.Balanced.With("balanced", 0.9), withheld},
 		"new kind":             {future(50), ""},
 		"new kind, few rows":   {future(2), withheld},
 	} {
@@ -36,7 +36,7 @@ func TestReportIncludesOrRedactsEachNote(t *testing.T) {
 			score := api.Score{Name: "ana", Counted: 100}
 			atNode := api.Evaluation{
 				Joint: score, Members: []api.Score{score}, Classes: []string{"a", "b"}, Confusion: [][]int{{48, 2}, {8, 42}},
-				Notes: []string{c.note.Text}, Findings: []api.EvaluationFinding{c.note},
+				Noted: api.NewNoted(note.List{c.note}), Findings: api.NewFindings(c.note),
 			}
 			var atClient api.Evaluation
 			reply, _ := json.Marshal(atNode)

@@ -14,7 +14,7 @@ import (
 	"caucus/internal/plain"
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/scoring/finding"
+	"caucus/node/note"
 	"caucus/node/scoring/metrics"
 )
 
@@ -125,9 +125,9 @@ func rareClasses(e api.Evaluation, confusion confusionTable) []string {
 	}
 	found := metrics.Rare(e, e.MinRows)
 	if confusion.IsHidden || newMatrix(e.Confusion, e.MinRows).hasSmall() {
-		found = slices.DeleteFunc(found, finding.RareLabel.Is)
+		found = slices.DeleteFunc(found, func(n note.Note) bool { return n.Code == note.RareLabel.Code })
 	}
-	return finding.Texts(found)
+	return found.Texts()
 }
 
 func redactSmallCounts(e api.Evaluation) api.Evaluation {
@@ -155,7 +155,7 @@ func redactSmallCounts(e api.Evaluation) api.Evaluation {
 		}
 	})
 	if hadAUC && e.Joint.AUCRange == nil {
-		dropFromVerdict(&e, finding.NoBetter) // it depends on the hidden AUC
+		dropFromVerdict(&e, note.NoBetter) // it depends on the hidden AUC
 	}
 	minErrors := 0
 	if hasSmallClass(e) {
@@ -172,13 +172,13 @@ func redactSmallCounts(e api.Evaluation) api.Evaluation {
 func hideClassSizes(e *api.Evaluation) {
 	e.Always = api.Score{}
 	editScores(e, func(s *api.Score) { s.AUC, s.AUCRange, s.LogLoss = nil, nil, nil })
-	dropFromVerdict(e, finding.ChooseFor) // it quotes an accuracy
-	dropFromVerdict(e, finding.NoBetter)
+	dropFromVerdict(e, note.ChooseFor) // it quotes an accuracy
+	dropFromVerdict(e, note.NoBetter)
 }
 
-func dropFromVerdict(e *api.Evaluation, kind finding.Kind) {
+func dropFromVerdict(e *api.Evaluation, kind *note.Kind) {
 	for _, f := range e.Findings {
-		if kind.Is(f) {
+		if f.Code == kind.Code {
 			e.Verdict = strings.TrimSpace(strings.Replace(e.Verdict, f.Text, "", 1))
 		}
 	}

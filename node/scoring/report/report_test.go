@@ -16,7 +16,7 @@ func TestReportOmitsRowDataAndEscapesNames(t *testing.T) {
 	score := api.Score{Name: evil, Model: evil + "!", Note: evil, Counted: 100, Accuracy: 0.9, Low: 0.8, High: 0.95, Counts: 0.5}
 	e := api.Evaluation{
 		About: "Evaluated on your 100 rows.", Verdict: evil, Target: evil, Method: evil, Joint: score, Members: []api.Score{score, score},
-		Classes: []string{"well", evil}, Confusion: [][]int{{85, 5}, {5, 5}}, Notes: []string{"age 104 is far outside"}, File: "/home/ana/a.csv",
+		Classes: []string{"well", evil}, Confusion: [][]int{{85, 5}, {5, 5}}, Noted: api.Noted{Notes: []string{"age 104 is far outside"}}, File: "/home/ana/a.csv",
 	}
 	page, err := report.Page(e, report.Columns{}, "0.5.0", time.Now())
 	if err != nil {
@@ -53,7 +53,7 @@ func TestDisplayLabelsAreAddedToOlderNodesCells(t *testing.T) {
 	for _, row := range rows[1:] {
 		got += "|" + row[0]
 	}
-	const want = "NAME|ACCURACY|95% CI|WEIGHT|WEIGHT (FOR ANYONE)|" +
+	const want = "NAME|ACCURACY|95% CI|WEIGHT|" +
 		"ensemble|ensemble (for anyone)|together|together|unweighted mean|baseline (always no)"
 	if got != want {
 		t.Errorf("got %s", got)

@@ -6,8 +6,8 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/note"
 	"caucus/node/scoring/audit"
-	"caucus/node/scoring/finding"
 	"caucus/node/team"
 	"caucus/node/vote"
 	"caucus/node/vote/weight"
@@ -153,7 +153,7 @@ func (r *Result) attendance() (present, absent int) {
 
 // auditFigures returns the evidence against each muted member. Only the node's owner may see it, since exact losses can
 // reveal the targets of a hidden test.
-func (r *Result) auditFigures() (notes []api.EvaluationFinding) {
+func (r *Result) auditFigures() (notes note.List) {
 	for j, m := range r.View.Voters {
 		verdict := r.verdicts[j]
 		if !r.Learned.FailsAudit(m) || verdict.Rows == 0 {
@@ -161,7 +161,7 @@ func (r *Result) auditFigures() (notes []api.EvaluationFinding) {
 		}
 		onCentroids := j > 0 && len(r.Centroids) > 0
 		isStandIn := onCentroids && verdict.Best == 0 && !ml.IsBuiltIn(r.View.Self.Model)
-		notes = append(notes, finding.AuditFigures.With(
+		notes = append(notes, note.AuditFigures.With(
 			"member", m.Name, "rows", verdict.Rows, "number", r.View.Self.Number != nil, "loss", verdict.Loss,
 			"best", r.View.Voters[verdict.Best].Name, "best_loss", verdict.BestLoss, "baseline", verdict.Baseline,
 			"centroids", onCentroids, "stand_in", isStandIn))

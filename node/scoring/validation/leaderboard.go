@@ -5,12 +5,13 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 
 	"gonum.org/v1/gonum/floats"
 
 	"caucus/cluster/identity"
 	"caucus/node/api"
-	"caucus/node/scoring/finding"
+	"caucus/node/note"
 	"caucus/node/scoring/metrics"
 	"caucus/node/team"
 	"caucus/node/vote"
@@ -96,18 +97,18 @@ func (b *LeaderboardBuilder) comparable(rows []Row) []Row {
 
 // Leaderboard scores the members on the hidden test if this node has one, and otherwise on its table and labelled rows. The
 // ensemble prediction is cross-validated: each of five folds uses the vote weights fitted on the other four.
-func (r *Result) Leaderboard(method, audience string, notes ...api.EvaluationFinding) *api.Evaluation {
+func (r *Result) Leaderboard(method, audience string, notes ...note.Note) *api.Evaluation {
 	rows, about := r.scoredRows()
-	onTable := about == finding.OnTable || about == finding.OnBoth
+	onTable := about == note.OnTable || about == note.OnBoth
 	if r.TableRows == 0 && len(rows) == 0 {
-		none := finding.NoRows.With()
-		return &api.Evaluation{Verdict: none.Text, Findings: []api.EvaluationFinding{none}}
+		none := note.NoRows.With()
+		return &api.Evaluation{Verdict: none.Text, Findings: api.NewFindings(none)}
 	}
-	if about == finding.OnLabelled || about == finding.OnBoth {
+	if about == note.OnLabelled || about == note.OnBoth {
 		notes = append(notes, r.PersonNotes...)
 	}
-	if replaced := len(r.Table) - len(r.table); replaced > 0 && about == finding.OnBoth {
-		notes = append(notes, finding.ReplacedRows.With("rows", replaced))
+	if replaced := len(r.Table) - len(r.table); replaced > 0 && about == note.OnBoth {
+		notes = append(notes, note.ReplacedRows.With("rows", replaced))
 	}
 	b := r.NewLeaderboardBuilder(method, audience)
 	factors := r.foldFactors()
@@ -124,20 +125,20 @@ func (r *Result) Leaderboard(method, audience string, notes ...api.EvaluationFin
 
 // scoredRows returns the rows for Leaderboard, and the finding that names them. Labelled rows join the table only if
 // they add no member: the ensemble's score would seem to include it, although most rows lack its vote.
-func (r *Result) scoredRows() ([]Row, finding.Kind) {
+func (r *Result) scoredRows() ([]Row, *note.Kind) {
 	rows, onlyLabelled := r.rankingRows()
 	rankedOnTable := r.countRanked(r.table)
 	switch {
 	case r.Test != nil:
-		return r.Test, finding.OnTest
+		return r.Test, note.OnTest
 	case onlyLabelled:
-		return rows, finding.OnLabelled
+		return rows, note.OnLabelled
 	case rankedOnTable == 0 && len(r.Labelled) > 0:
-		return rows, finding.OnBoth
+		return rows, note.OnBoth
 	case len(r.Labelled) == 0 || r.countRanked(rows) > rankedOnTable:
-		return r.Table, finding.OnTable
+		return r.Table, note.OnTable
 	}
-	return rows, finding.OnBoth
+	return rows, note.OnBoth
 }
 
 // AddFile scores rows of a test file, using the vote weights learnt so far. It returns a FileResult for each member whose
@@ -165,31 +166,29 @@ func (b *LeaderboardBuilder) AddFile(rows []Row) map[identity.ID]FileResult {
 
 // OfFile returns the leaderboard after the calls of AddFile. Its arguments are the test file's number of rows, and whether
 // the rows stayed on this machine (--here).
-func (b *LeaderboardBuilder) OfFile(rows int, here bool, notes ...api.EvaluationFinding) *api.Evaluation {
+func (b *LeaderboardBuilder) OfFile(rows int, here bool, notes ...note.Note) *api.Evaluation {
 	b.shares, b.anyone = normalized(b.shares), normalized(b.anyone)
-	return b.finish(finding.OnFile, rows, false, func(m *team.Member) bool { return m.Lent != nil && (here || !m.Online) }, notes)
+	return b.finish(note.OnFile, rows, false, func(m *team.Member) bool { return m.Lent != nil && (here || !m.Online) }, notes)
 }
 
 // finish builds the evaluation: scores, notes, and members sorted by name. The argument about is the message that says
 // which rows were scored, out of totalRows. onTable is true for rows of this node's table, which were not sent to members.
 // byCopy reports whether a local copy of a member's model voted in its place.
-func (b *LeaderboardBuilder) finish(about finding.Kind, totalRows int, onTable bool, byCopy func(*team.Member) bool, notes []api.EvaluationFinding) *api.Evaluation {
+func (b *LeaderboardBuilder) finish(about *note.Kind, totalRows int, onTable bool, byCopy func(*team.Member) bool, notes note.List) *api.Evaluation {
 	e, v := b.sums.Evaluation(), b.View
 	b.addCounts(e.Members)
-	notes = slices.Concat(metrics.Rare(e, 0), notes)
+	rare := metrics.Rare(e, 0)
 	if b.Thresholds != nil && e.Joint.Counted > 0 {
-		notes = append(notes, finding.Balanced.With("balanced", metrics.BalancedAccuracy(e.Confusion)))
+		notes = append(notes, note.Balanced.With("balanced", metrics.BalancedAccuracy(e.Confusion)))
 	}
 	outOfFold := b.origins[0][vote.HeldOut] + b.origins[0][vote.Reported]
-	if outOfFold > 0 && !onTable && about != finding.OnTest {
-		notes = append(notes, finding.EqualRows.With("rows", outOfFold))
+	if outOfFold > 0 && !onTable && about != note.OnTest {
+		notes = append(notes, note.EqualRows.With("rows", outOfFold))
 	}
 	if onTable {
 		notes = append(notes, b.tableNotes(e.Members)...)
 	}
-	if muted := b.mutedNote(); muted != "" {
-		notes = append(notes, finding.Muted.With("note", muted))
-	}
+	notes = append(notes, b.mutedNotes()...)
 	allUnseen, canVote, measured := true, 0, 0
 	for j, m := range v.Voters {
 		s := &e.Members[j]
@@ -201,25 +200,26 @@ func (b *LeaderboardBuilder) finish(about finding.Kind, totalRows int, onTable b
 		if s.Origin == vote.HeldOut.String() {
 			extendToChance(s, len(v.Labels))
 		}
-		if kind != (finding.Kind{}) {
-			note := kind.With(append(values, "member", m.Name, "bound", s.AtMost != nil)...)
-			s.Note, e.Findings = note.Text, append(e.Findings, note)
+		if kind != nil {
+			remark := kind.With(append(values, "member", m.Name, "bound", s.AtMost != nil)...)
+			s.Note = remark.Text
+			e.Findings = append(e.Findings, api.NewFindings(remark)...)
 		}
-		if kind == finding.NotAsked && m.Online {
+		if kind == note.NotAsked && m.Online {
 			e.Unasked = append(e.Unasked, m.Name)
 		}
 		if 2*b.twins[j] > e.Rows && s.Trained == e.Rows {
-			notes = append(notes, finding.Twins.With("member", m.Name))
+			notes = append(notes, note.Twins.With("member", m.Name))
 		}
 		hasWeight := !weight.IsNegligible(b.Learned.Fitted(m.ID)) && !b.Learned.IsMuted(m)
 		if m.CanVote() && (s.Counted > 0 || hasWeight) {
 			canVote++
 		}
 		if columns := b.missingFeatures(m, about); columns != "" && s.Counted > 0 {
-			notes = append(notes, finding.ScoredWithout.With("member", m.Name, "columns", columns))
+			notes = append(notes, note.ScoredWithout.With("member", m.Name, "columns", columns))
 		}
 		if hasWeight && s.Counted > 0 && s.Rank == 0 {
-			notes = append(notes, finding.PartOfRows.With("member", m.Name, "rows", s.Counted, "of", e.Joint.Counted))
+			notes = append(notes, note.PartOfRows.With("member", m.Name, "rows", s.Counted, "of", e.Joint.Counted))
 		}
 		allUnseen = allUnseen && s.AtMost == nil
 		if s.Counted > 0 {
@@ -228,19 +228,21 @@ func (b *LeaderboardBuilder) finish(about finding.Kind, totalRows int, onTable b
 			allUnseen = allUnseen && s.Note == "" && b.origins[j][vote.NewRow] == 0
 		}
 	}
-	var abouts []api.EvaluationFinding
+	var abouts note.List
 	if measured > 0 {
 		abouts = append(abouts, about.With("rows", e.Joint.Counted, "of", totalRows))
 	}
 	if measured > 0 && allUnseen {
-		abouts = append(abouts, finding.AllUnseen.With())
+		abouts = append(abouts, note.AllUnseen.With())
 	}
 	if measured > 1 && measured < canVote {
-		part := finding.PartOfTeam.With("members", measured, "of", canVote)
-		e.Verdict, e.Findings = finding.Join(api.EvaluationFinding{Text: e.Verdict}, part), append(e.Findings, part)
+		part := note.PartOfTeam.With("members", measured, "of", canVote)
+		e.Verdict = strings.TrimSpace(e.Verdict + " " + part.Text)
+		e.Findings = append(e.Findings, api.NewFindings(part)...)
 	}
-	e.About, e.Notes = finding.Join(abouts...), append(e.Notes, finding.Texts(notes)...)
-	e.Findings = slices.Concat(abouts, e.Findings, notes)
+	e.About = abouts.Join()
+	e.AddNotes(append(metrics.MissedRare(rare), notes...)...)
+	e.Findings = slices.Concat(api.NewFindings(abouts...), e.Findings, api.NewFindings(append(rare, notes...)...))
 	slices.SortFunc(e.Members, func(a, b api.Score) int { return cmp.Compare(a.Name, b.Name) })
 	e.Method, e.Target = b.combiner.Method, v.Self.Target
 	return &e

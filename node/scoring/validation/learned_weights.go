@@ -9,7 +9,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/scoring/finding"
+	"caucus/node/note"
 	"caucus/node/team"
 	"caucus/node/team/compare"
 	"caucus/node/vote"
@@ -162,22 +162,22 @@ func score(set weight.ValidationSet, voter int) (w api.MemberWeight) {
 }
 
 // reason explains the weights to the user. best is the most trusted voter, and leads says whether it is clearly ahead.
-func (r *Result) reason(best int, leads bool) api.EvaluationFinding {
+func (r *Result) reason(best int, leads bool) note.Note {
 	shared, labelled := r.validationSet(vote.LowerWeight, r.table, 2, r.equalFactors()), r.validationSet(vote.LowerWeight, r.labelled(), 1, r.equalFactors())
 	all := slices.Concat(labelled, shared)
 	scores, isRight := r.scores(all), func(m api.MemberWeight) bool { return m.Correct > 0 }
-	kind := finding.MostTrusted
+	kind := note.MostTrusted
 	switch {
 	case len(all) == 0:
-		return finding.Untaught.With("labelled", r.LabelledCount, "taught", len(r.PeerLabelled) > 0)
+		return note.Untaught.With("labelled", r.LabelledCount, "taught", len(r.PeerLabelled) > 0)
 	case r.View.Self.Number == nil && !slices.ContainsFunc(scores, isRight):
-		kind = finding.NobodyRight
+		kind = note.NobodyRight
 	case !leads:
-		kind = finding.EqualTrust
+		kind = note.EqualTrust
 	case isBeaten(scores, best) || isBeaten(r.scores(labelled), best): // the most trusted voter need not be the most accurate
-		kind = finding.ByHelp
+		kind = note.ByHelp
 	case r.isTied(scores, best):
-		kind = finding.ByHelp
+		kind = note.ByHelp
 	}
 	name := r.View.Voters[best].Name
 	return kind.With("member", name, "rows", len(all), "shared", shared != nil, "taught", len(r.PeerLabelled) > 0)
@@ -194,9 +194,9 @@ func (r *Result) scores(set weight.ValidationSet) (scores []api.MemberWeight) {
 func (r *Result) isTied(scores []api.MemberWeight, voter int) bool {
 	displayed := func(m api.MemberWeight) string {
 		if r.View.Self.Number != nil {
-			return finding.FormatError(m.Error)
+			return note.FormatError(m.Error)
 		}
-		return finding.Percent(float64(m.Correct) / float64(m.Counted))
+		return note.Percent(float64(m.Correct) / float64(m.Counted))
 	}
 	for j, m := range scores {
 		if j != voter && m.Counted > 0 && displayed(m) == displayed(scores[voter]) {

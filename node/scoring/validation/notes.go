@@ -6,10 +6,12 @@ import (
 	"math"
 	"slices"
 
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/consensus/wording"
 	"caucus/node/input"
-	"caucus/node/scoring/finding"
+	"caucus/node/note"
 	"caucus/node/team"
 	"caucus/node/team/compare"
 	"caucus/node/vote"
@@ -17,8 +19,8 @@ import (
 )
 
 // missingFeatures lists the features of m's model that were missing when it predicted this node's table or labelled rows.
-// For a test file, package consensus reports them.
-func (b *LeaderboardBuilder) missingFeatures(m *team.Member, about finding.Kind) string {
+// For a test file, package wording reports them.
+func (b *LeaderboardBuilder) missingFeatures(m *team.Member, about *note.Kind) string {
 	if !m.CanVote() || m.LentInUse.IsPredictions() { // stored predictions need no features
 		return ""
 	}
@@ -26,54 +28,58 @@ func (b *LeaderboardBuilder) missingFeatures(m *team.Member, about finding.Kind)
 		if !given.Overlaps(m.Names) {
 			return ""
 		}
-		return input.Rows{Names: given}.MissingFor(m.Card.Card, m.Names)
+		return phrase.NamesAnd(input.Rows{Names: given}.MissingFor(m.Card.Card, m.Names))
 	}
 	var inTable string
 	if !m.HasOurFolds() {
 		inTable = missingFrom(b.TableColumns)
 	}
 	switch {
-	case about == finding.OnLabelled:
+	case about == note.OnLabelled:
 		return missingFrom(b.LabelledColumns)
-	case about == finding.OnBoth && len(b.Labelled) >= weight.MinRows: // fewer hardly change the score
+	case about == note.OnBoth && len(b.Labelled) >= weight.MinRows: // fewer hardly change the score
 		return cmp.Or(inTable, missingFrom(b.LabelledColumns))
-	case about == finding.OnBoth || about == finding.OnTable:
+	case about == note.OnBoth || about == note.OnTable:
 		return inTable
 	}
 	return ""
 }
 
-// mutedNote names the muted members, with the same advice as the notes on predictions and weights.
-func (b *LeaderboardBuilder) mutedNote() string {
+// mutedNotes names the muted members, with the same advice as the notes on predictions and weights.
+func (b *LeaderboardBuilder) mutedNotes() note.List {
 	v := *b.View
 	v.Learned = b.Learned // the view is older than this validation
-	return v.MutedWarning(v.Voters...).ForOwner()
+	notes := wording.Muted(&v, v.Voters...)
+	for _, n := range notes {
+		n.Values["note"] = n.String() // the only value of this finding in 0.9.0
+	}
+	return notes
 }
 
 // tableNotes says why the figures of held-out rows may not hold for new ones.
-func (b *LeaderboardBuilder) tableNotes(scores []api.Score) (notes []api.EvaluationFinding) {
+func (b *LeaderboardBuilder) tableNotes(scores []api.Score) (notes note.List) {
 	var later *ml.Later // score in a time-based split (train on old rows, test on new), of the best member that has one
 	name, rank := "", math.MaxInt
 	for j, m := range b.View.Voters {
 		if b.credibility[j] == farAhead {
-			notes = append(notes, finding.FarAhead.With("member", m.Name))
+			notes = append(notes, note.FarAhead.With("member", m.Name))
 		}
 		if s := scores[j]; s.Rank > 0 && s.Rank < rank && m.Later != nil && m.Match >= team.SameOrder {
 			later, name, rank = m.Later, m.Name, s.Rank
 		}
 	}
 	if own, ok := b.View.Self.Model.(ml.BuiltIn); ok && own.IsAutocorrelated() {
-		notes = append(notes, finding.Autocorrelated.With())
+		notes = append(notes, note.Autocorrelated.With())
 	}
 	if later == nil {
 		return notes
 	}
-	return append(notes, finding.LaterDates.With("member", name, "column", later.Column, "error", later.Error, "accuracy", later.Accuracy))
+	return append(notes, note.LaterDates.With("member", name, "column", later.Column, "error", later.Error, "accuracy", later.Accuracy))
 }
 
 // noteOn returns the remark to show beside a voter's score, if any, such as why it has no rank. It also sets s.Origin and
 // s.Trained.
-func (b *LeaderboardBuilder) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ finding.Kind, values []any) {
+func (b *LeaderboardBuilder) noteOn(voter int, s *api.Score, onTable, byCopy bool) (_ *note.Kind, values []any) {
 	m, counts := b.View.Voters[voter], b.origins[voter]
 	// Find the voter's most common vote.Origin: among its scored votes if it has a rank, otherwise among its unscored ones.
 	origin, maxCount := vote.NewRow, 0
@@ -87,41 +93,41 @@ func (b *LeaderboardBuilder) noteOn(voter int, s *api.Score, onTable, byCopy boo
 	}
 	switch {
 	case !m.CanVote():
-		return finding.Offline, nil
+		return note.Offline, nil
 	case m.IsCrossValidating() && s.Rank == 0:
-		return finding.Fitting, nil
+		return note.Fitting, nil
 	case hasLeak(m) && s.Rank == 0:
 		// A silenced vote has almost no weight. Weights are relative, so nobody is silenced if all voters have leakage.
 		silenced := weight.IsNegligible(b.Learned.Fitted(m.ID))
 		measured := !silenced && (b.weightOnFile(m) > 0 || hasEnoughNewRows(b.labelled(), voter))
-		return finding.Leak, []any{"frozen", m.LeakCheck.Leak == team.LeakFrozen, "silenced", silenced, "measured", measured}
+		return note.Leak, []any{"frozen", m.LeakCheck.Leak == team.LeakFrozen, "silenced", silenced, "measured", measured}
 	case compare.IsInverted(s.AUCRange) && !origin.MayBeTrainingRow():
-		return finding.Swapped, nil
+		return note.Swapped, nil
 	case m.SplitsPersons && onTable && s.Rank == 0:
-		return finding.SplitsPersons, nil
+		return note.SplitsPersons, nil
 	case origin == vote.OtherColumns:
 		column, lacks := b.View.Self.MismatchedColumn(m.Profile)
-		return map[bool]finding.Kind{true: finding.LacksColumn, false: finding.OtherValues}[lacks], []any{"column", column}
+		return map[bool]*note.Kind{true: note.LacksColumn, false: note.OtherValues}[lacks], []any{"column", column}
 	case byCopy && (origin == vote.OtherRows || origin == vote.NewRow && s.Counted > 0):
-		return finding.ByCopy, []any{"answers", m.Lent.IsPredictions()}
+		return note.ByCopy, []any{"answers", m.Lent.IsPredictions()}
 	case counts[vote.Reported] > 0 && s.Rank > 0:
-		return finding.Reported, nil
+		return note.Reported, nil
 	case origin == vote.InSample && s.Counted > 0 && m.HasOurFolds():
-		return finding.FewInCommon, nil
+		return note.FewInCommon, nil
 	case len(counts) > 0:
 		return notesOn[origin], nil
 	case !m.Online && !onTable && len(b.Test) > 0 && b.Test[0].Votes[voter].Abstain == NoVote.Abstain:
-		return finding.MissedTest, nil
+		return note.MissedTest, nil
 	case OriginOnTrainingRows(m) == vote.OtherRows && onTable && !m.HasLentModel():
-		return finding.NotAsked, []any{"answers", m.Lent.IsPredictions(), "swapped", b.Own.Mismatches[m.ID].Swapped}
+		return note.NotAsked, []any{"answers", m.Lent.IsPredictions(), "swapped", b.Own.Mismatches[m.ID].Swapped}
 	case OriginOnTrainingRows(m) == vote.InSample && !b.hasRows:
-		return finding.Untestable, nil
+		return note.Untestable, nil
 	}
-	return finding.NoAnswer, nil
+	return note.NoAnswer, nil
 }
 
-var notesOn = map[vote.Origin]finding.Kind{
-	vote.SharedRow: finding.OtherRows, vote.OtherRows: finding.OtherRows,
-	vote.InSample: finding.Untestable, vote.Unchecked: finding.UnknownRows,
-	vote.PartlyTrained: finding.KnowsPart, vote.SuspectedLeak: finding.SuspectedLeak, vote.Refuted: finding.Refuted,
+var notesOn = map[vote.Origin]*note.Kind{
+	vote.SharedRow: note.OtherRows, vote.OtherRows: note.OtherRows,
+	vote.InSample: note.Untestable, vote.Unchecked: note.UnknownRows,
+	vote.PartlyTrained: note.KnowsPart, vote.SuspectedLeak: note.SuspectedLeak, vote.Refuted: note.Refuted,
 }

@@ -7,7 +7,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/scoring/finding"
+	"caucus/node/note"
 	"caucus/node/team"
 	"caucus/node/team/compare"
 	"caucus/node/vote"
@@ -68,13 +68,13 @@ func (r *Result) measure() team.OwnValidation {
 	switch {
 	case len(all) >= weight.MinRows:
 	case r.TableRows == 0:
-		return notMeasured(finding.NoTable.With("own", len(r.Labelled), "taught", len(r.PeerLabelled) > 0))
+		return notMeasured(note.NoTable.With("own", len(r.Labelled), "taught", len(r.PeerLabelled) > 0))
 	case r.Problem != nil:
-		return notMeasured(finding.Problem.With("problem", r.Problem.Error()))
+		return notMeasured(note.Problem.With("problem", r.Problem.Error()))
 	case r.Table == nil: // this evaluation collected no votes on the training table
 		return r.keepLastResult(team.OwnValidation{Spread: v.OwnValidation.Spread})
 	case len(all) < weight.MinRows/2:
-		return notMeasured(finding.FewRows.With())
+		return notMeasured(note.FewRows.With())
 	}
 	doubts := r.findDoubts(r.validationSet(vote.JoinEnsemble, all, 1, r.equalFactors()))
 	from := r.withoutNeedlessMeans(doubts)

@@ -7,7 +7,6 @@ import (
 	"gonum.org/v1/gonum/floats"
 
 	"caucus/node/api"
-	"caucus/node/scoring/finding"
 	"caucus/node/vote"
 	"caucus/node/vote/weight"
 )
@@ -18,7 +17,7 @@ func (r *Result) weights() api.Weights {
 	labelled := r.validationSet(vote.Rank, rows, 1, r.equalFactors())
 	out := api.Weights{Labels: len(labelled), Method: api.Auto, Reason: r.Learned.Reason, Power: r.Learned.Power}
 	out.Off = r.Learned.Margin
-	out.Notes = finding.Texts(r.auditFigures())
+	out.Noted = api.NewNoted(r.auditFigures())
 	if r.Learned.Best != "" {
 		out.Method = api.Learnt
 	}

@@ -29,6 +29,7 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/input"
+	"caucus/node/note"
 	"caucus/node/scoring/audit"
 	"caucus/node/team"
 	"caucus/node/vote"
@@ -53,7 +54,7 @@ type Evidence struct {
 
 	TableColumns, LabelledColumns input.Names // the columns that voters got with those rows
 
-	PersonNotes []api.EvaluationFinding // about the persons in Labelled; only for the owner
+	PersonNotes note.List // about the persons in Labelled; only for the owner
 
 	LabelledCount int   // number of labelled rows, including those that no model can answer
 	TableRows     int   // number of rows in this node's whole table; 0 if it has none

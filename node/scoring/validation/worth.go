@@ -8,38 +8,39 @@ import (
 	"gonum.org/v1/gonum/stat"
 
 	"caucus/node/api"
-	"caucus/node/scoring/finding"
+	"caucus/node/consensus/wording"
+	"caucus/node/note"
 	"caucus/node/team"
 	"caucus/node/vote"
 	"caucus/node/vote/weight"
 )
 
-func notMeasured(why api.EvaluationFinding) team.OwnValidation {
+func notMeasured(why note.Note) team.OwnValidation {
 	return team.OwnValidation{Worth: api.Worth{State: api.NotMeasured, Verdict: api.Unknown, Text: why.Text}}
 }
 
 // whyNobody explains to the user why no teammate took part in the evaluation on this node's rows.
-func (r *Result) whyNobody(own team.OwnValidation) api.EvaluationFinding {
+func (r *Result) whyNobody(own team.OwnValidation) note.Note {
 	anybody := func(is func(*team.Member) bool) bool {
 		return slices.ContainsFunc(r.View.Voters[1:], func(m *team.Member) bool { return m.CanVote() && is(m) })
 	}
 	switch {
 	case r.Failed:
-		return finding.Unanswered.With()
+		return note.Unanswered.With()
 	case len(own.Mismatches) > 0:
-		return finding.OtherLabels.With()
+		return note.OtherLabels.With()
 	case anybody(r.Learned.FailsAudit), anybody((*team.Member).FailsSelfCheck):
-		return finding.AllMuted.With()
+		return note.AllMuted.With()
 	case anybody(func(m *team.Member) bool { return m.Match >= team.SameCentroids }):
-		return finding.SameRows.With()
+		return note.SameRows.With()
 	case anybody(func(m *team.Member) bool { return m.MaxRows > 0 }):
-		return finding.FewVotes.With()
+		return note.FewVotes.With()
 	case anybody(func(m *team.Member) bool { return !m.HasLentModel() && r.View.Self.Groups == nil }):
-		return finding.NoGroups.With()
+		return note.NoGroups.With()
 	case anybody((*team.Member).CanVote):
-		return finding.AllAbstain.With()
+		return note.AllAbstain.With()
 	}
-	return finding.NoTeammate.With()
+	return note.NoTeammate.With()
 }
 
 // worth reports whether the team predicts better than this node's model alone. Both lists hold the ensemble's predictions: personal
@@ -50,14 +51,14 @@ func (r *Result) worth(
 	v := r.View
 	w := api.Worth{State: api.Measured, Verdict: api.Unknown, SelfWeight: selfWeight}
 	if !slices.ContainsFunc(set, func(row weight.Row) bool { return row.Label != set[0].Label }) && len(v.Self.Labels) == 1 {
-		w.Text = finding.OneLabel.With().Text
+		w.Text = note.OneLabel.With().Text
 		return w
 	}
 	if v.For == api.ForAnyone {
 		personal = anyone
 	}
 	score := func(answers []vote.Result) float64 { return stat.Mean(set.Scores(answers), nil) }
-	var found []api.EvaluationFinding
+	var found note.List
 	better := 0
 	if countTeamRows(set) >= weight.MinRows {
 		scored := w
@@ -76,25 +77,25 @@ func (r *Result) worth(
 	needsCopies, isNumber := onMeans && slices.ContainsFunc(v.Voters, couldLend), v.Self.Number != nil
 	switch {
 	case better > 0:
-		w.Verdict, found = api.Better, append(found, finding.Better.With())
+		w.Verdict, found = api.Better, append(found, note.Better.With())
 	case better < 0:
-		w.Verdict, found = api.Worse, append(found, finding.Worse.With("way", bias(set, anyone), "target", cmp.Or(v.Self.Target, "such rows")))
+		w.Verdict, found = api.Worse, append(found, note.Worse.With("way", bias(set, anyone), "target", cmp.Or(v.Self.Target, "such rows")))
 	default:
-		found = append(found, finding.CannotTell.With())
+		found = append(found, note.CannotTell.With())
 	}
 	isUnseen := func(m *team.Member) bool { return m.CanVote() && !m.HasLentModel() && m.Match < team.SameCentroids }
 	if onMeans && len(r.labelled()) < weight.MinRows && !v.IsFixed() && slices.ContainsFunc(v.Voters, isUnseen) {
-		found = append(found, finding.OnCentroids.With("lend", needsCopies && !isNumber))
+		found = append(found, note.OnCentroids.With("lend", needsCopies && !isNumber))
 	}
 	// Ask teammates to lend their models: cluster means hide the strengths of this node's model, so its vote counts too little.
 	if needsCopies && isNumber {
-		advice := finding.AskToLend.With()
+		advice := note.AskToLend.With()
 		w.Advice, found = advice.Text, append(found, advice)
 	}
-	if better < 0 || selfWeight >= 0.5 { // tell the user that it matters whether they pass --for me or --for anyone
-		w.Choice = finding.Choice.With().Text
+	if choiceMatters := better < 0 || selfWeight >= 0.5; choiceMatters && v.For == "" {
+		w.Choice = wording.Choice().String()
 	}
-	w.Text = finding.Join(found...)
+	w.Text = found.Join()
 	return w
 }
 
@@ -111,19 +112,19 @@ func countTeamRows(set weight.ValidationSet) (rows int) {
 
 // figures returns the sentence with the scores behind a verdict (positive: the team is better, negative: worse). It resets
 // the verdict to 0 if the rounded scores do not support it.
-func figures(w api.Worth, better int) (_ api.EvaluationFinding, verdict int) {
+func figures(w api.Worth, better int) (_ note.Note, verdict int) {
 	team := w.Together
 	if better < 0 {
 		team = w.Anyone
 	}
-	gain, shown := team-w.Alone, finding.Percent
+	gain, shown := team-w.Alone, note.Percent
 	if w.Number {
-		gain, shown = -gain, finding.FormatError
+		gain, shown = -gain, note.FormatError
 	}
 	if better != 0 && (gain*float64(better) <= 0 || shown(team) == shown(w.Alone)) {
 		return figures(w, 0)
 	}
-	sentence := finding.Figures.With("rows", w.Rows, "number", w.Number, "alone", w.Alone, "team", team, "anyone", better < 0)
+	sentence := note.Figures.With("rows", w.Rows, "number", w.Number, "alone", w.Alone, "team", team, "anyone", better < 0)
 	return sentence, better
 }
 

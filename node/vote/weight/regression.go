@@ -61,7 +61,7 @@ func trimmedWeights(ballots []vote.Ballot, weights []float64) []float64 {
 // moves to f.Spread, which was measured on this node's rows.
 func (f Formula) number(ballots []vote.Ballot, weights, parts []float64, ownRowScore float64) vote.Result {
 	first := ballots[floats.MaxIdx(parts)].Number
-	r, known := vote.Result{Number: first, Weights: parts}, 0.0
+	r, known := vote.Result{Number: first, Weights: parts, Untrimmed: weights}, 0.0
 	for i, b := range ballots {
 		r.Number += parts[i] * (b.Number - first) // sum offsets, so that equal votes give exactly that number
 		if b.Margin > 0 && weights[i] > 0 {

@@ -166,14 +166,14 @@ func TestOnlyALocalClientWithThePasswordStopsANode(t *testing.T) {
 			"a tunnel":        api.NewClient(tunnel.URL, ana.Password).On(ana.Browser.Machine),
 			"another machine": api.NewClient(fmt.Sprint(bo.Address(), ":5001"), bo.Password).On(ana.Browser.Machine),
 		} {
-			if _, isRefused := c.Stop(t.Context()).(*api.Problem); !isRefused {
+			if _, isRefused := c.Stop(t.Context(), false).(*api.Problem); !isRefused {
 				t.Errorf("%s is not refused", name)
 			}
 		}
 		if status := statusWith(ana, "", "GET /monitor"); status != http.StatusUnauthorized {
 			t.Errorf("/monitor without the password: %d", status)
 		}
-		if err := ana.API().Stop(t.Context()); err != nil || ana.Err() != nil {
+		if err := ana.API().Stop(t.Context(), false); err != nil || ana.Err() != nil {
 			t.Fatal(err, ana.Err())
 		}
 		time.Sleep(4 * time.Second) // for 3 s, she may come back with another model

@@ -1,6 +1,9 @@
 // The web UI's wording of a node's advice, which names flags. See the Go package internal/advice.
 
-/** @typedef {{code: string, text: string, values?: Record<string, string>}} Advice */
+/**
+ * @typedef {{code: string, text: string, values?: Record<string, string>}} Advice
+ * @typedef {{code?: string, severity: string, fix?: Advice}} NoteDetail
+ */
 
 const features = "“Choose columns”";
 const target = "“Target column”";
@@ -28,6 +31,18 @@ export const sentences = {
   trust_member: () => "To overrule that, trust the member in the “Team” tab.",
   trust_own_table: () => "To vouch for that table, trust this node in the “Team” tab.",
   set_weight: () => "Change the weights in the “Team” tab.",
+
+  for_anyone: () => "For anyone’s rows, choose “No, from anywhere”.",
+  for_me: () => "For rows like your own, choose “Yes, from the same place”.",
+  fix_weights: () => "To overrule that, change the weights in the “Team” tab.",
+  label_rows: () => "Enter the true value below a prediction.",
+
+  // The web UI has no control for these.
+  ask_live: () => "",
+  balance: () => "",
+  lower_threshold: () => "",
+  match_by_id: () => "",
+  read_probabilities: () => "",
 
   lend: () => `To lend, turn on ${lend} under “Privacy”.`,
   stop_lending: () => "You can stop lending under “Privacy”.",
@@ -73,6 +88,19 @@ export function learnAdvice(reply) {
     if (Object.hasOwn(sentences, code)) replacements.set(text, sentences[code](values ?? {}));
   }
   return reply;
+}
+
+/**
+ * wordNote returns a note of a reply with the web UI's sentence for its fix. It omits a fix that it does not know.
+ * @param {string} note
+ * @param {NoteDetail} [detail]
+ */
+export function wordNote(note, detail) {
+  const fix = detail?.fix;
+  if (!fix || !note.endsWith(`. ${fix.text}`)) return note;
+  const text = note.slice(0, -fix.text.length - 2);
+  const sentence = Object.hasOwn(sentences, fix.code) && sentences[fix.code](fix.values ?? {});
+  return sentence ? `${text}. ${sentence}` : text;
 }
 
 /**

@@ -1,10 +1,11 @@
 // The ensemble prediction: each vote as it comes, then the label and how far to trust it.
 import { call, hasPassword, stream } from "./api.js";
 import { picker, truthName } from "./cluster.js";
-import { addLabels, banner, bar, byId, colour, el, fill, keepNames, percent, prose, sentence, tag, task, warnings } from "./dom.js";
+import { addLabels, banner, bar, byId, colour, el, fill, keepNames, percent, prose, sentence, tag, task } from "./dom.js";
 import { explanationOf } from "./explanation.js";
 import { columns, question } from "./form.js";
 import { showTeam } from "./header.js";
+import { hintsIn, notesOf, warningsIn } from "./notes.js";
 import { grouped, isNumber, numberLine } from "./number.js";
 import { askAgain, asSent } from "./photo.js";
 import { offerPicture } from "./picture.js";
@@ -93,15 +94,15 @@ function show(answer, row) {
     answer.counted > 1 && el("p", { class: "muted small" }, prose(sentence(answer.reason)),
       answer.uncalibrated > 0 && [` The votes\u2019 weighted mean is ${percent(answer.uncalibrated)}, `,
         term("calibrated"), ` to ${percent(answer.shares[answer.label])}.`],
-      answer.own_part >= 0.1 && ` Self weight: your own model alone decides ${percent(answer.own_part)} of this prediction.`,
-      isTrimmed(answer) && " Extreme votes are trimmed, so that an outlier does no harm."));
+      isTrimmed(answer) && " Extreme votes are trimmed, so that an outlier does no harm."),
+    hintsIn(notesOf(answer)));
   fill("said", [`${byId("decided").textContent}.`, sentence(answer.summary), judgement?.lastChild.textContent].join(" "));
   fill("truth", hasPassword() && answer.counted > 0 && [el("span", { class: "muted" }, `${truthName()}:`), picker(answer.round)]);
   offerPicture(true);
 }
 
-/** @param {{method: string, counted: number}} answer with fixed weights, its method is "soft" */
-const isTrimmed = (answer) => isNumber(answer) && answer.counted > 2 && answer.method === "auto";
+/** @param {{method: string, counted: number}} answer with fixed weights, its method is "soft". The owner's table marks such votes. */
+const isTrimmed = (answer) => !hasPassword() && isNumber(answer) && answer.counted > 2 && answer.method === "auto";
 
 const said = (answer, label) => (isNumber(answer) ? grouped(label) : label);
 
@@ -125,7 +126,7 @@ function shares(answer) {
 
 /** judge says how far to trust an answer, the most important thing first. The node decides what is clear. */
 function judge(answer) {
-  const { status, clear, doubt, close, notes } = answer, all = warnings(notes);
+  const { status, clear, doubt, close } = answer, all = warningsIn(notesOf(answer));
   if (answer.expert) return [["warn", "The member that was trained on similar rows is missing.", `Try again when ${answer.expert} is back.`], ...all];
   if (status === "unsure") return all;
   if (status === "minority") return [["bad", "Low confidence:", `${doubt}.`], ...all];

@@ -6,7 +6,7 @@ import { followAsGuest, setBoard } from "./board.js";
 import { showRounds, showWeights } from "./cluster.js";
 import { setNeedsPassword, showCode } from "./code.js";
 import { showComparison } from "./compare.js";
-import { byId, knowTask } from "./dom.js";
+import { byId, knowTask, task } from "./dom.js";
 import { watchDrops } from "./drop.js";
 import { aboutModel } from "./facts.js";
 import { makeFileBox } from "./file.js";
@@ -32,6 +32,8 @@ import { tellOfTeamTask } from "./teamtask.js";
 import { makeTestBox } from "./test.js";
 
 let ownName; // of this node
+let askedValues; // the row of the prediction that is shown
+let weighedVoters; // their ids, when the weights were last ready
 
 const show = {
   async members(news) {
@@ -58,6 +60,8 @@ const show = {
     if (news.worth?.state !== "measuring") showOwnScoreboard();
     await showWeights(news);
     if (news.worth?.state !== "measuring") offerChoice(Boolean(news.worth?.choice));
+    if (news.worth?.state !== "measuring") followVoters(news.members ?? []);
+    else weighedVoters ??= "";
     showMap({ trust: [news.labels, news.method, news.worth?.own_part] });
   },
 };
@@ -98,12 +102,27 @@ const ask = () => askRow(false);
 /**
  * askRow asks about the row in the form. Guests get no news: they learn from the votes that the team has changed.
  * @param {boolean} unlisted nobody has asked for it, so it is no recent question
+ * @param {unknown[]} [values] another row than that in the form
  */
-async function askRow(unlisted) {
+async function askRow(unlisted, values = row()) {
   showCode();
   if (columns[0]?.picture && !row()[0]) return; // a setting has changed before the first picture
-  const values = row(), answer = await askAll(values, unlisted);
+  askedValues = values;
+  const answer = await askAll(values, unlisted);
   if (answer) showMap({ voters: answer.votes.filter((vote) => vote.outcome !== "offline").map((vote) => vote.node) }, values);
+}
+
+/**
+ * followVoters predicts the shown row again when the voters have changed, so that its weights are current. Like the map,
+ * it does not do that with images, external models or a class.
+ * @param {{node: string}[]} members
+ */
+function followVoters(members) {
+  const voters = members.map(({ node }) => node).sort().join();
+  const hasChanged = weighedVoters !== undefined && voters !== weighedVoters;
+  weighedVoters = voters;
+  const isCheap = !task.external && !task.role && !columns[0]?.picture;
+  if (hasChanged && isCheap && askedValues && byId("answer").ariaBusy !== "true") askRow(true, askedValues);
 }
 
 function trouble(text) {

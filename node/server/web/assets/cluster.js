@@ -1,6 +1,7 @@
 // What needs the password: recent rounds, and what the labels teach.
 import { call } from "./api.js";
 import { bar, byId, el, fill, labels, percent, prose, sentence, swatch, tag, timeOrDay } from "./dom.js";
+import { hintsIn, notesOf } from "./notes.js";
 import { askNumber, grouped } from "./number.js";
 
 const shownRounds = 10;
@@ -96,7 +97,8 @@ const ownPart = (part) => el("div", { class: "likely" },
     el("li", { class: "label" }, swatch("accent"), `the ensemble (${percent(1 - part)})`)));
 
 /** showWeights shows the reply of GET /weights, and who gave labels. */
-export async function showWeights({ labels: used, reason, members, worth, notes = [] }) {
+export async function showWeights(reply) {
+  const { labels: used, reason, members, worth } = reply;
   byId("worth").hidden = !worth || members.length < 2;
   if (worth) showWorth(worth);
   const { given, note } = await call("/labels");
@@ -104,7 +106,8 @@ export async function showWeights({ labels: used, reason, members, worth, notes 
   fill("learning",
     members.length > 1 && el("p", null, prose(sentence(reason))),
     worth?.choice && ownPart(worth.own_part),
-    notes.map((text) => el("p", null, prose(sentence(text)))),
+    notesOf(reply).map(({ text, isHint }) => !isHint && el("p", null, prose(sentence(text)))),
+    hintsIn(notesOf(reply)),
     used === 0 && el("p", null, "Enter the true label below a prediction, and your node scores the models on it.", members.length > 1 && " It also learns each member\u2019s weight."),
     note && el("p", null, `${note} (an option of caucus serve)`),
     givers.length > 0 && el("p", { class: "muted small" }, `Labels given: ${givers.join(", ")}.`));

@@ -1,7 +1,8 @@
 // A whole file: every row gets an ensemble prediction.
 import { call } from "./api.js";
 import { pieces, read, takeChoices } from "./csv.js";
-import { banner, bar, byId, count, el, fill, rowCount, sentence, task, warnings } from "./dom.js";
+import { banner, bar, byId, count, el, fill, rowCount, sentence, task } from "./dom.js";
+import { hintsIn, notesOf, warningsIn } from "./notes.js";
 import { predictionTable } from "./predictions.js";
 
 const large = 50e6; // bytes; with 60 MB, the browser needed 500 MB of memory
@@ -28,7 +29,7 @@ async function score(file) {
   try {
     const { csv: text, forms, mark, notes, pictures } = await read(file);
     if (mine !== last) return;
-    Object.assign(result, { notes: notes ?? [], parts: mark ? ["\ufeff"] : [] });
+    Object.assign(result, { notes: notesOf({ notes }), parts: mark ? ["\ufeff"] : [] });
     for (const [csv, done] of pieces(text, pictures && picturesAtOnce, task.external ? firstExternalRows : undefined)) {
       const theirs = pictures?.slice(result.rows, result.rows + picturesAtOnce);
       const reply = await call("/consensus/table", { csv, forms, pictures: theirs, members: result.members, patient: true, preview: true, own_spelling: true, for: byId("file-for").value });
@@ -45,13 +46,15 @@ async function score(file) {
 }
 
 /** add takes the reply for some rows. Its CSV is only for the download. */
-function add(result, { header, rows, preview, members, votes, notes, doubts, number, differ = 0 }) {
+function add(result, reply) {
+  const { header, rows, preview, members, votes, doubts, number, differ = 0 } = reply;
   if (!result.members) {
     Object.assign(result, { members, number, columns: preview.columns });
     result.parts.push(header);
   }
   result.parts.push(new Blob([rows])); // the browser may keep it on the disk
-  result.notes = [...new Set([...result.notes, ...(notes ?? [])])].slice(0, shownNotes);
+  const isNew = (note) => !result.notes.some(({ text }) => text === note.text);
+  result.notes = [...result.notes, ...notesOf(reply).filter(isNew)].slice(0, shownNotes);
   const inFile = (some = []) => some.map((shown) => ({ ...shown, row: result.rows + shown.row }));
   result.first = [...result.first, ...inFile(preview.first)].slice(0, shownRows);
   result.doubts = [...result.doubts, ...inFile(preview.least_confident)].sort((a, b) => a.sure - b.sure).slice(0, shownRows);
@@ -79,13 +82,14 @@ function show(result, file) {
   if (!rows) return fill("scored", el("p", { class: "banner bad", role: "alert" }, sentence(problem)));
   fill("scored",
     problem && el("p", { class: "banner bad", role: "alert" }, `It stopped after ${rowCount(rows)}. In the next part: ${problem}`),
-    banner(warnings(result.notes)),
+    banner(warningsIn(result.notes)),
     el("p", { class: "headline", role: "status" }, `${rowCount(rows)}: ${unflagged(result)}${count(toCheck)} to check`),
     bar([[1 - toCheck / rows, "accent"]]),
     differ > 0 && el("p", { class: "banner" }, `These predictions are for rows like your own. For anyone\u2019s, the ensemble predicts something else in ${rowCount(differ)}.`),
     silent.size > 0 && el("p", null, [...silent].map(([member, n]) => `${member} did not vote on ${rowCount(n)}. `),
       "A member does not vote while it is offline, or on rows that are unreadable or far outside its training data."),
     Object.entries(reasons).map(([member, reason]) => el("p", null, `${member} did not vote: ${reason}.`)),
+    hintsIn(result.notes),
     el("p", null, el("a", { class: "primary", download: file.replace(/(\.\w+)?$/, "-answers.csv"), href: URL.createObjectURL(new Blob(result.parts)) }, "Download predictions")),
     predictionTable("first-rows", first.length < rows ? `The first ${shownRows} rows` : "Predictions", first, result),
     toCheck > first.filter(({ why }) => why).length &&

@@ -12,6 +12,7 @@ const few = 12; // words; of more, the most common one is no good guess
 export const columns = [];
 const inputs = [];
 let own; // columns
+let relies = []; // the most important features of the node's model
 let showsAll = false; // fields, also if there are many
 let ask; // asks about the row in the form
 
@@ -58,7 +59,8 @@ export function offerChoice(matters) {
 }
 
 /** know takes the card of the node again: who comes may know other values, and use more columns. What is typed stays. */
-export function know({ columns: known, others = [], choice = false }) {
+export function know({ columns: known, others = [], choice = false, facts }) {
+  relies = facts?.relies ?? [];
   offerChoice(choice);
   own = known.length;
   columns.splice(0, own, ...known);
@@ -80,11 +82,13 @@ export function know({ columns: known, others = [], choice = false }) {
   foldFields();
 }
 
-/** foldFields keeps a long form as short as the screen, until people ask for all of it. */
+/** foldFields keeps a long form as short as the screen, with the most important features, until people ask for all. */
 function foldFields() {
   const fit = byId("fields").classList.contains("roomy") ? 6 : 8;
   const isFolded = !showsAll && columns.length > fit + 4;
-  inputs.forEach((field, i) => { field.parentElement.hidden = isFolded && i >= fit; });
+  const importance = (i) => relies.find(({ column }) => column === columns[i].name)?.loss ?? 0;
+  const shown = [...columns.keys()].sort((a, b) => importance(b) - importance(a) || (columns[b].tells ?? 0) - (columns[a].tells ?? 0)).slice(0, fit);
+  inputs.forEach((field, i) => { field.parentElement.hidden = isFolded && !shown.includes(i); });
   Object.assign(byId("all-fields"), { hidden: !isFolded, textContent: `Show all ${columns.length} features` });
 }
 

@@ -146,6 +146,7 @@ async function choose() {
       tried.push(map);
     }
   }
+  if (!task.partly && tried.every(({ variety }) => variety <= 0.1)) tried.push(await sketch(pairs[0], false)); // many others outweigh two
   return tried.sort((a, b) => (task.partly && b.found - a.found) || b.variety - a.variety)[0];
 }
 

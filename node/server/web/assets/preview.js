@@ -2,6 +2,7 @@
 import { call } from "./api.js";
 import { byId, count, el, fill, keepNames, rowCount, share } from "./dom.js";
 import { columns as features } from "./form.js";
+import { hintsIn, notesOf } from "./notes.js";
 import { clearOutcome, message, noteList, outcome, showProblem, showProgress } from "./outcome.js";
 import { change } from "./settings.js";
 import { teamTarget } from "./teamtask.js";
@@ -19,6 +20,7 @@ import { pathOf } from "./upload.js";
  * @property {boolean} pictures
  * @property {string[] | null} unused
  * @property {string[] | null} notes
+ * @property {import("./advice.js").NoteDetail[]} [note_details]
  * @property {string} problem
  */
 
@@ -218,7 +220,8 @@ function show(preview) {
   const most = Math.max(...labels.map(({ rows }) => rows));
   fill("preview-pictures", preview.pictures && labels.map(({ name, rows }) =>
     el("li", null, el("span", { class: "whole" }, name), share(rows / most, "accent", count(rows)))));
-  fill("preview-notes", noteList(preview.notes));
+  const notes = notesOf(preview);
+  fill("preview-notes", noteList(notes.filter(({ isHint }) => !isHint).map(({ text }) => text)), hintsIn(notes));
   fill("preview-problem", preview.problem && message("bad", preview.problem));
   clearOutcome("preview-outcome");
 }

@@ -1,6 +1,7 @@
 // The scoreboard: how good each member is, and all together.
 import { call } from "./api.js";
-import { banner, bar, byId, count, el, fill, line, prose, sentence, table, task, warnings, whole } from "./dom.js";
+import { banner, bar, byId, count, el, fill, line, prose, sentence, table, task, whole } from "./dom.js";
+import { hintsIn, notesOf, warningsIn } from "./notes.js";
 import { term } from "./terms.js";
 
 /** @typedef {{kind: string, name: string, label?: string, model?: string, text: Record<string, string>, bar: number[], optional?: boolean}} CellLine */
@@ -20,21 +21,11 @@ export async function showOwnScoreboard() {
   if (!byId("scoreboard").firstChild) fill("scoreboard", el("p", { class: "muted" }, "Evaluating\u2026"));
   try {
     const reply = await call("/evaluate");
-    if (mine === last) fill("scoreboard", scoreboard(reply), banner(warnings(otherNotes(reply))));
+    if (mine === last) fill("scoreboard", scoreboard(reply));
   } catch (problem) {
     if (mine === last) fill("scoreboard", el("p", { class: "banner bad", role: "alert" }, sentence(problem.message)));
   }
 }
-
-/**
- * rareNotes returns the notes about rare labels.
- * @param {{findings?: {code: string, text: string}[]}} reply
- * @returns {string[]}
- */
-const rareNotes = (reply) => (reply.findings ?? []).filter((found) => found.code === "rare_label").map((found) => found.text);
-
-/** otherNotes returns the notes that the scoreboard does not show by itself. */
-export const otherNotes = (reply) => (reply.notes ?? []).filter((note) => !rareNotes(reply).includes(note));
 
 /** scoreboard draws a reply of /evaluate. */
 export function scoreboard(reply) {
@@ -43,9 +34,10 @@ export function scoreboard(reply) {
     reply.verdict && el("p", { class: "headline", role: "status" }, prose(sentence(reply.verdict))),
     reply.joint.counted > 0 && scores(reply, titles),
     el("p", { class: "muted small" }, reply.about, reply.joint.counted > 0 && " The line on each bar is its 95% CI."),
-    rareNotes(reply).map((note) => el("p", null, `${note}.`)),
     (reply.cells.remarks ?? []).map((remark) => el("p", { class: "small" }, prose(remark))),
     reply.unasked && el("p", { class: "small" }, "To send them your rows and evaluate them too, choose your table below."),
+    banner(warningsIn(notesOf(reply))),
+    hintsIn(notesOf(reply)),
   ];
 }
 
@@ -74,6 +66,6 @@ function scores({ cells, joint, anyone }, titles) {
     ];
   });
   const heads = cells.columns.filter(({ title }) => titles.includes(title)).map(({ title, label = title }) =>
-    term(label[0].toUpperCase() + label.slice(1), title === "for anyone" ? "The weight for other people\u2019s rows." : undefined));
+    term(label[0].toUpperCase() + label.slice(1)));
   return el("div", { class: "scores" }, table("Scores", ["Name", joint.number ? "Lower is better" : el("span", { class: "visually-hidden" }, "Chart"), ...heads], rows));
 }

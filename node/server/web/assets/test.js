@@ -1,7 +1,7 @@
 // How good the members are, on a file with true labels.
 import { send, takeChoices } from "./csv.js";
-import { addLabels, banner, bar, byId, count, el, fill, line, percent, rowCount, sentence, table, tag, warnings } from "./dom.js";
-import { otherNotes, scoreboard } from "./scoreboard.js";
+import { addLabels, bar, byId, count, el, fill, line, percent, rowCount, sentence, table, tag } from "./dom.js";
+import { scoreboard } from "./scoreboard.js";
 
 let last = 0; // question; an older one is no longer shown
 
@@ -22,7 +22,6 @@ async function measure(file) {
     if (mine !== last) return;
     fill("tested",
       scoreboard(reply),
-      banner(warnings(otherNotes(reply))),
       !reply.joint.number && reply.joint.counted > 0 && pictures(reply));
   } catch (problem) {
     if (mine === last) fill("tested", el("p", { class: "banner bad", role: "alert" }, sentence(problem.message)));

@@ -9,18 +9,24 @@ const mostShown = 12; // votes, until people ask for all
 
 let showsAll = false;
 
+/**
+ * weightOf returns a vote's weight. In regression the owner sees that before trimming, which gives most votes 0%.
+ * @param {{weight?: number, untrimmed_weight?: number}} vote
+ */
+const weightOf = (vote) => vote.untrimmed_weight ?? vote.weight ?? 0;
+
 /** voteTable shows votes. One without an outcome is still on its way. Weights are final only when all are counted. */
 export function voteTable(votes, counted) {
   const sorted = votes.toSorted((a, b) => a.name.localeCompare(b.name));
-  if (votes.length > few) sorted.sort((a, b) => (b.weight ?? 0) - (a.weight ?? 0));
+  if (votes.length > few) sorted.sort((a, b) => weightOf(b) - weightOf(a));
   const layout = votes.length > few ? "dense" : votes.some((vote) => vote.name.length > longName) ? "long" : "";
   const isFolded = votes.length > mostShown && !showsAll;
   return el("div", { class: `votes ${layout} ${isFolded ? "folded" : ""}`, id: "votes" }, table("Votes", votes.length === 1 ? ["Model", "Prediction", el("span", { class: "visually-hidden" }, "Weight")] : ["Member", "Prediction", term("Weight")], sorted.map((vote) => [
     [member(vote.name), !vote.name.includes(vote.model) && (layout !== "dense" || vote.name.length <= longName) && below(vote.model)],
     says(vote),
     counted && votes.length > 1 && vote.outcome === "ok" && [
-      share(vote.weight ?? 0, memberColour(vote.name)),
-      vote.lacks ? below(`did not get ${vote.lacks.join(", ")}`)
+      share(weightOf(vote), memberColour(vote.name)),
+      vote.trimmed ? below("trimmed") : vote.lacks ? below(`did not get ${vote.lacks.join(", ")}`)
         : vote.knows >= 1.5 / votes.length && below("has similar rows"), // clearly more than the others
     ],
   ])), votes.length > mostShown && foldButton(votes.length));

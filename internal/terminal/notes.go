@@ -1,0 +1,91 @@
+package terminal
+
+import (
+	"fmt"
+	"sync"
+
+	"caucus/internal/advice"
+	"caucus/internal/plain"
+	"caucus/node/note"
+)
+
+// A noteLog is what a command has said. The copies of a Terminal share it.
+type noteLog struct {
+	sync.Mutex
+	isVerbose bool
+	said      map[string]bool
+	hint      *note.Note // waits for ShowHint
+	hasHinted bool
+}
+
+// Show prints warnings at once, and each only once. Of the hints, it keeps the first that has a fix for ShowHint.
+func (t *Terminal) Show(notes ...note.Note) {
+	for _, n := range notes {
+		t.Advised(note.List{n}.Fixes())
+		if t.listener.Noted != nil {
+			t.listener.Noted(n)
+		}
+		if t.log.admit(n) {
+			t.print(n)
+		}
+	}
+}
+
+// Notes is Show for one-off warnings.
+func (t *Terminal) Notes(texts []string) { t.Show(note.Warnings(texts...)...) }
+
+// Hint is Show for a one-off hint. todo says what the user can do about it.
+func (t *Terminal) Hint(text, todo string) {
+	t.Show(note.Hint("%s", text).WithFix(advice.Advice{Text: todo}))
+}
+
+// ShowHint prints the one hint of this command, if there is one. Call it after the result.
+func (t *Terminal) ShowHint() {
+	t.log.Lock()
+	defer t.log.Unlock()
+	if t.log.hint != nil && !t.log.hasHinted {
+		t.log.hasHinted = true
+		t.print(*t.log.hint)
+	}
+}
+
+// ShowAllHints makes Show print each hint like a warning.
+func (t *Terminal) ShowAllHints() {
+	t.log.Lock()
+	defer t.log.Unlock()
+	t.log.isVerbose = true
+}
+
+// Omit makes Show skip notes that the user has read elsewhere, unless it shows all.
+func (t *Terminal) Omit(texts []string) {
+	t.log.Lock()
+	defer t.log.Unlock()
+	for _, text := range texts {
+		t.log.said[text] = t.log.said[text] || !t.log.isVerbose
+	}
+}
+
+// admit records a note, and reports whether to print it now.
+func (l *noteLog) admit(n note.Note) bool {
+	l.Lock()
+	defer l.Unlock()
+	if l.said[n.String()] {
+		return false
+	}
+	l.said[n.String()] = true
+	if n.Severity == note.IsWarning || l.isVerbose {
+		return true
+	}
+	if l.hint == nil && n.Fix != nil {
+		l.hint = &n
+	}
+	return false
+}
+
+func (t *Terminal) print(n note.Note) {
+	prefix := "Note:"
+	if n.Severity == note.IsHint {
+		prefix = "Hint:"
+	}
+	fmt.Fprintln(t.Err, prefix, plain.Line(n.String()))
+}

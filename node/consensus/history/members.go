@@ -1,0 +1,71 @@
+package history
+
+import (
+	"caucus/ml"
+	"caucus/node/api"
+	"caucus/node/consensus/reply"
+	"caucus/node/consensus/wording"
+	"caucus/node/note"
+	"caucus/node/team"
+)
+
+// Members lists this node first, then the others by name.
+func (r *Recent) Members(view *team.View) []api.Member {
+	all := view.Members
+	list := make([]api.Member, len(all))
+	for i, m := range all {
+		out := api.Member{ID: string(m.ID), Name: m.Name, Program: m.Program, Model: m.Kind, URL: m.URL, Via: m.Via, State: api.Online, Since: m.Since, Copy: m.LentAt}
+		out.FromFile = m.IsMailed()
+		out.Ref = m.Ref
+		out.WeightEntry = m.WeightEntry
+		out.TrustEntry = m.TrustEntry
+		if m.Profile != nil {
+			if i == 0 || m.Lent.IsPredictions() {
+				out.LentAnswers = m.LentAnswers
+			}
+			out.Accuracy, out.Balanced, out.Asks = m.Accuracy, m.Balanced, m.Asks
+			out.Range, out.Later, out.Facts = m.AccuracyInterval(), m.Later, m.Facts
+			out.CopyOf = view.CopyOf(m)
+			if m.Number != nil {
+				out.Error = m.Number.Error
+			}
+			if !out.ReportsScore() {
+				out.Labelled = view.LabelledScore(m)
+			}
+		}
+		switch {
+		case !m.Online:
+			out.State = api.Offline
+		case m.OtherTask != "":
+			out.State, out.Reason = api.OtherTask, m.OtherTask
+		case m.ModelDown:
+			out.Down, out.Reason = true, "its model server does not respond"
+		}
+		out.Noted = api.NewNoted(notesOn(view, m))
+		for _, other := range all {
+			if other.Profile != nil && other.Credit[m.ID].Right != nil {
+				out.Measured++
+			}
+		}
+		r.mu.Lock()
+		out.MS = reply.Milliseconds(r.took[m.ID])
+		r.mu.Unlock()
+		list[i] = out
+	}
+	return list
+}
+
+func notesOn(view *team.View, m *team.Member) (notes note.List) {
+	isSelf := m == view.Members[0]
+	if !isSelf && m.SharesTask() {
+		notes = note.Warnings(team.UpdateNotes(view.Members[0].Profile, m.Profile)...)
+	}
+	notes = append(notes, wording.OnMember(view, m)...)
+	if m.HasNamesake {
+		notes = append(notes, note.Warning("%s", m.NamesakeNote()))
+	}
+	if own, ok := view.Self.Model.(ml.External); ok && isSelf { // an external model adds its own status notes
+		notes = append(notes, note.Warnings(own.Notes()...)...)
+	}
+	return notes
+}

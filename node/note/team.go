@@ -1,0 +1,18 @@
+package note
+
+// Notes on the team. They have no figures, so anyone who can see the members may read them.
+var (
+	Muted = warning("muted", `{{with .members}}{{list .}} {{ifOne . "is" "are"}}{{else}}it is{{end}} muted, since others `+
+		"{{if .packed}}did far better before the team was packed{{else}}do far better in this node's validation{{end}}").public()
+	Disputed = warning("disputed",
+		"most of the team agrees against the table of {{.member}}"+tableFaults+"Labelled rows decide who is right").public()
+	Contradicted = warning("contradicted",
+		"the labelled rows contradict the table of {{.member}}"+tableFaults+"Validation now ignores that table").public()
+	NotTrusted     = warning("not_trusted", "{{.member}} is not trusted, since an earlier node had that name").public()
+	UnknownTrusted = warning("unknown_trusted",
+		`no member is named {{printf "%.40q" .name}} yet, so nobody is trusted under that name`).public()
+	UnfitWeights = warning("unfit_weights", "in the node's fixed weights, {{.problem}}").public()
+	Copies       = hint("copies", "{{list .members}} are copies of one model, and share one vote")
+)
+
+const tableFaults = ", which may have swapped classes, another unit or another population. "
