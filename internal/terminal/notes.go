@@ -18,6 +18,8 @@ type noteLog struct {
 	hasHinted bool
 }
 
+func newNoteLog() *noteLog { return &noteLog{said: map[string]bool{}} }
+
 // Show prints warnings at once, and each only once. Of the hints, it keeps the first that has a fix for ShowHint.
 func (t *Terminal) Show(notes ...note.Note) {
 	for _, n := range notes {

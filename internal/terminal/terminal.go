@@ -37,7 +37,7 @@ type Listener struct {
 
 // New returns a terminal that prints data to out, and messages to err.
 func New(out, err io.Writer) *Terminal {
-	return &Terminal{Out: out, Err: err, log: &noteLog{said: map[string]bool{}}}
+	return &Terminal{Out: out, Err: err, log: newNoteLog()}
 }
 
 // Standard returns the terminal of this process.
@@ -61,6 +61,7 @@ func (t Terminal) Muted() (*Terminal, io.Writer) {
 		w = queued.to
 	}
 	t.Out, t.Err = io.Discard, io.Discard
+	t.log = newNoteLog() // or t would print its hint
 	return &t, w
 }
 

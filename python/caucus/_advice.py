@@ -80,7 +80,7 @@ def notes_of(reply: dict[str, Any]) -> list[Note]:
 
 
 def warn_about(url: str, reply: dict[str, Any]) -> None:
-    """Show the warnings of a reply that this node has not given before, and each time that votes or weights are missing."""
+    """Show the warnings that this node has not given before. Repeat that votes or weights are missing."""
     lost = [vote for vote in reply["votes"] if vote["outcome"] in ("offline", "timeout", "error", "busy")]
     for vote in lost:
         text = f"the vote of {vote['name']} is missing: {vote.get('reason', vote['outcome'])}"

@@ -143,7 +143,8 @@ func (e explainer) roughExplanationNote() string {
 // explanationBudget returns about how many rows the members are asked to predict.
 func (e explainer) explanationBudget() int {
 	rows := explanationRows
-	if slices.ContainsFunc(e.round.Voters, func(v consensus.Voter) bool { return v.Outcome == api.OK && v.IsExternal() && v.MaxRows == 0 }) {
+	isApp := func(v consensus.Voter) bool { return v.Outcome == api.OK && v.IsExternal() && v.MaxRows == 0 }
+	if slices.ContainsFunc(e.round.Voters, isApp) {
 		rows = explanationRowsWithApp
 	}
 	return min(rows, explanationBytes/e.round.Rows.Size(0))

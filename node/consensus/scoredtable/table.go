@@ -24,7 +24,9 @@ import (
 
 // Predict asks all members about each row of a table, and adds the predictions as columns. It runs one round per chunk
 // of rows, and passes that round to the callback. It fails once the output exceeds about maxBytes.
-func Predict(ctx context.Context, view *team.View, q api.Table, o consensus.Options, maxBytes int, each func(*consensus.Round) error) (*api.ScoredTable, error) {
+func Predict(
+	ctx context.Context, view *team.View, q api.Table, o consensus.Options, maxBytes int, each func(*consensus.Round) error,
+) (*api.ScoredTable, error) {
 	table, err := input.OpenTable(view.Schema.Card.Card, q)
 	if err != nil {
 		return nil, err
