@@ -194,15 +194,16 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 
 // remakePlan is makePlan for a running node. It fails if one of that node's files has changed, even during training.
 func (h *runner) remakePlan(ctx context.Context, d resume.Decision) (*plan, error) {
-	digests := loader.DigestsOf(d.Settings)
-	if err := h.plan.loaded.digests.CheckUnchanged(digests); err != nil {
+	digests, err := h.plan.loaded.digests.Renew(d.Settings)
+	if err != nil {
 		return nil, err
 	}
 	p, err := h.makePlan(ctx, d, digests)
 	if err != nil {
 		return nil, err
 	}
-	return p, h.plan.loaded.digests.CheckUnchanged(loader.DigestsOf(d.Settings))
+	_, err = h.plan.loaded.digests.Renew(d.Settings)
+	return p, err
 }
 
 // checkSet refuses what "caucus set" cannot do.

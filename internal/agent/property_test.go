@@ -32,6 +32,20 @@ func TestInterruptedStartKeepsItsRestrictions(t *testing.T) {
 			}
 		})
 	}
+	simulation.RunCase(t, "the end of handing out", func(t *simulation.T) {
+		bo := newPerson(t, "bo").serve()
+		link := bo.link().String()
+		ana := newPerson(t, "ana")
+		ana.serve(ana.garden(2), "--model=bayes", "--hand-out", "--join", link)
+		thaw := bo.freeze()
+		defer thaw()
+		_, started := ana.startInBackground("--join", link, "--here", "--hand-out=false")
+		ana.Stop()
+		<-started
+		if s := ana.serve().settings(); !*s.Here || *s.HandOut {
+			t.Error(ana.Terminal())
+		}
+	})
 	simulation.RunCase(t, "but a start that fails saves nothing", func(t *simulation.T) {
 		ana := newPerson(t, "ana")
 		ana.serve(ana.write("t.csv", visits()), "--model=bayes")

@@ -91,6 +91,14 @@ func TestOtherChangesNeedUnchangedFiles(t *testing.T) {
 			ana.want(200, "", "PATCH /settings", `{"model":"tree"}`)
 		})
 	}
+	simulation.RunCase(t, "lent rows, after a change while lending was off", func(t *simulation.T) {
+		ana := newPerson(t, "ana")
+		ana.serve(ana.garden(2), "--model=bayes", "--lend", "--answers", ana.write("edited", plants(1)))
+		ana.want(200, "", "PATCH /settings", `{"lend":false}`)
+		ana.write("edited", append(plants(1), "9999,new,1,1,no"))
+		ana.want(200, "", "PATCH /settings", `{"model":"tree"}`)
+		ana.want(400, asksForRestart, "PATCH /settings", `{"lend":true}`)
+	})
 	simulation.RunCase(t, "model file", func(t *simulation.T) {
 		ana := newPerson(t, "ana")
 		ana.serve(ana.trainFile(ana.write("t.csv", visits())), "--lend")

@@ -40,12 +40,15 @@ func writeUnfinished(folder *state.Folder, stricter Settings) {
 }
 
 // restrictedBy returns the settings that change if the node takes over only the restrictions of other, and its end of
-// lending.
+// lending and of handing out.
 func (l *Last) restrictedBy(other Settings) Settings {
 	other.Drop = withoutTarget(other.Drop, l.Task.Target)
 	stricter := l.Effective.tighteningBy(other)
 	if l.Effective.Lend && !other.Lend {
 		stricter = stricter.Merge(other.Only(Lend))
+	}
+	if l.Effective.HandOut && !other.HandOut {
+		stricter = stricter.Merge(other.Only(HandOut))
 	}
 	return stricter
 }

@@ -22,14 +22,30 @@ const isPipe = "pipe"
 // DigestsOf hashes the tables and models that s names. Call it before they are read, so that no edit goes unnoticed.
 func DigestsOf(s settings.Settings) Digests {
 	s = s.Without(settings.Config, settings.TokenFile, settings.MetricsTokenFile, settings.LLMKeyFile)
-	if !s.Lend {
-		s = s.Without(settings.Answers)
-	}
 	digests := Digests{}
 	for _, path := range s.Files() {
 		digests[path] = digestOf(path)
 	}
 	return digests
+}
+
+// Renew returns the digests for new settings, or an error if a file that those read has changed. While lending is off,
+// the file of --answers is not read, and keeps its digest.
+func (before Digests) Renew(s settings.Settings) (Digests, error) {
+	read := s
+	if !s.Lend {
+		read = s.Without(settings.Answers)
+	}
+	now := DigestsOf(read)
+	if err := before.CheckUnchanged(now); err != nil {
+		return nil, err
+	}
+	for _, path := range s.Only(settings.Answers).Files() {
+		if digest, ok := before[path]; ok {
+			now[path] = digest
+		}
+	}
+	return now, nil
 }
 
 // CheckUnchanged returns an error if a file is in both sets, and may have other content now.
