@@ -141,7 +141,7 @@ func TestWorthExplainsEnsembleVersusOwnModel(t *testing.T) {
 		"only one class":                          {berries("ana", "good", "good"), berries("bo", "bad", "bad")},
 		"for the ensemble. The ensemble beats":    {owner(t, "ana", noisy(25, 1)), lending(t, owner(t, "bo", noisy(2000, 2)))},
 		"rest on centroids alone":                 {berries("ana", "good", "bad"), berries("bo", "good", "bad")},
-		"It needs a training table":             {bare, town(t, "bo", 4)},
+		"It needs a training table":               {bare, town(t, "bo", 4)},
 		"without centroids":                       {silent, town(t, "bo", 4)},
 		"at least 20 labelled rows":               {owner(t, "ana", houseTable(houses(9, 1), 1)), town(t, "bo", 4)},
 		"were trained on them":                    {town(t, "ana", 1), untestable},

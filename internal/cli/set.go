@@ -104,7 +104,9 @@ func setWithProgress(ctx context.Context, c *api.Client, typed settings.Settings
 func showSettings(before, now api.Setup, typed settings.Settings) {
 	rows := [][]string{{"SETTING", "SOURCE", "VALUE"}}
 	for _, v := range now.Values {
-		if typed.IsEmpty() || slices.Contains(typed.Keys(), settings.Key(v.Name)) || !slices.Contains(before.Values, v) {
+		hadOtherValue := func(old api.SettingValue) bool { return old.Name == v.Name && old.Value != v.Value }
+		isTyped := slices.Contains(typed.Keys(), settings.Key(v.Name))
+		if typed.IsEmpty() || isTyped || slices.ContainsFunc(before.Values, hadOtherValue) {
 			rows = append(rows, []string{v.Name, v.Source, v.Value})
 		}
 	}

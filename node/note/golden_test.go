@@ -40,7 +40,7 @@ func examples(isFull bool) (values []any) {
 		return values
 	}
 	values = append(values, "members", []string{"bo", "cy"}, "features", []string{"age", "sex"}, "error", 3.2, "own", 7,
-		"labelled", 12, "without", "cy", "way", "higher", "cause", "Their id is not among the lent ids")
+		"typo", "agee", "labelled", 12, "without", "cy", "way", "higher", "cause", "Their id is not among the lent ids")
 	for _, name := range strings.Fields("number answers swapped bound frozen silenced measured taught anyone lend shared " +
 		"centroids stand_in persons scored some key pending ids packed") {
 		values = append(values, name, true)

@@ -16,10 +16,9 @@ NEEDS_NEW_ROWS = {"too_good", "leak", "lacks_column", "other_values", "knows_par
 NEW_ROWS = "To evaluate on new rows: node.evaluate(X_new, y_new)"
 ANSWER = "true target value"
 # A notebook shows the columns of the terminal, and these optional ones, by their titles in the reply.
-TITLES = {"right, with decimal", "AUC", "weight", "for anyone"}
+TITLES = {"right, with decimal", "AUC", "weight"}
 # Nodes before 0.8.0 send no display labels.
 LABELS = {"right, with decimal": "accuracy", "usually off by": "MAE", "likely": "95% CI"}
-LABELS["for anyone"] = "weight (for anyone)"
 LINE_LABELS = {"joint": "ensemble", "anyone": "ensemble (for anyone)", "mean": "unweighted mean"}
 # The columns of to_frame, by their keys in the reply.
 CLASSIFICATION_METRICS = {"accuracy": "accuracy", "low": "ci_low", "high": "ci_high"}
@@ -164,8 +163,6 @@ def _table_of_old_node(reply: dict[str, Any]) -> list[list[str]]:
     baselines = [{**line, "name": LINE_LABELS["mean"]} for line in mean]
     baselines.append({**reply["always"], "name": f"baseline ({reply['always']['name']})"})
     shares = {"counts": "weight"} if len(members) > 1 else {}
-    if shares and "counts_anyone" in members[0]:
-        shares["counts_anyone"] = LABELS["for anyone"]
     table = [["name", "MAE" if "number" in reply["joint"] else "accuracy", "95% CI", *shares.values()]]
     for line in joint + members + baselines:
         is_member = any(line is member for member in members)

@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -38,37 +39,39 @@ func inputNotes(view *team.View, asked input.Rows) note.List {
 	if asked.AreImages() {
 		return nil
 	}
-	var values, unused []string
+	var values note.List
+	var unused []string
 	for j, name := range asked.List {
 		switch {
 		case asked.IsTarget(j):
 		case view.Self.RowIDs != nil && j == asked.Find(view.Self.IDColumn()): // new ids are expected
 		case !asked.HasValue(j) && (view.HasColumn(name) || !asked.FromFile): // skip empty columns, except a file's that no model uses
 		case view.HasColumn(name):
-			values = append(values, valueNote(view.Voters, asked, j), utcNote(view.Voters, asked, j))
+			values = append(values, valueNote(view.Voters, asked, j), note.Note{Text: utcNote(view.Voters, asked, j)})
 		case view.Decodes(asked, name):
 		case ml.ColumnKey(name) != ml.ColumnKey(view.Self.Target): // no warning if a file includes the target column
 			unused = append(unused, name)
 		}
 	}
-	values = slices.DeleteFunc(values, func(text string) bool { return text == "" })
+	values = slices.DeleteFunc(values, func(n note.Note) bool { return n.Text == "" })
 	notes := slices.Concat(
 		oneHotNotes(view, asked),
 		markerNotes(view.Voters, asked),
-		note.Warnings(values...).Public(),
+		values.Public(),
 		unusedNotes(view, asked, unused[:min(len(unused), MaxNotes)]),
 	)
+	slices.SortStableFunc(notes, func(a, b note.Note) int { return cmp.Compare(a.Severity, b.Severity) }) // hints displace no warning
 	return notes[:min(len(notes), MaxNotes)]
 }
 
-// unusedNotes names the columns that no model receives. They are only a hint if no feature is missing, since none of them
-// can then be a misspelt one.
+// unusedNotes names the columns that no model receives. They are a warning only in a single row that lacks a
+// feature, where one of them may be its typo. For a batch, missingFeatures says that.
 func unusedNotes(view *team.View, asked input.Rows, unused []string) (notes note.List) {
 	if text := asked.NumberingHint(view.Self.Card.Card, unused); text != "" {
 		return note.Warnings(text).Public()
 	}
 	lacksFeature := func(m *team.Member) bool { return m.Profile != nil && asked.Filled().Lacks(m.Columns, m.Names) != nil }
-	mayBeMisspelt := len(unused) > 0 && slices.ContainsFunc(view.Voters, lacksFeature)
+	mayBeMisspelt := len(unused) > 0 && !asked.IsBatch() && slices.ContainsFunc(view.Voters, lacksFeature)
 	var others []string
 	for _, name := range unused {
 		switch {

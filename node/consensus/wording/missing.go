@@ -16,7 +16,8 @@ import (
 // A lack is the features that some members use, and the rows do not have.
 type lack struct {
 	features, members []string
-	isKey             bool // a model is much worse without them
+	isKey             bool   // a model is much worse without them
+	typo              string // a column that no model receives, and that resembles one of them
 }
 
 func (l *lack) add(member string, features ...string) {
@@ -41,6 +42,12 @@ func lackOf(view *team.View, asked input.Rows) (l lack) {
 			l.add(m.Name, asked.MissingFor(m.Card.Card, m.Names)...)
 		}
 	}
+	l.isKey = slices.ContainsFunc(asked.Lacks(view.Self.Columns, view.Self.Names), input.IsKeyFeature)
+	for _, name := range asked.List {
+		if l.features != nil && !view.HasColumn(name) && phrase.Similar(name, l.features) != "" {
+			l.typo = name
+		}
+	}
 	return l
 }
 
@@ -48,7 +55,7 @@ func (l lack) notes() note.List {
 	if l.features == nil {
 		return nil
 	}
-	return note.List{note.MissingFeatures.With("features", l.features, "members", l.members, "key", l.isKey)}
+	return note.List{note.MissingFeatures.With("features", l.features, "members", l.members, "key", l.isKey, "typo", l.typo)}
 }
 
 // missingFeatures gives one note for all features that a batch lacks, or has in too few rows. For a single row, that is
@@ -68,7 +75,7 @@ func missingFeatures(s subject) note.List {
 		}
 	}
 	notes := l.notes()
-	if own := s.View.Self; notes != nil && s.Rows.FromFile && own.IsBuiltIn() {
+	if own := s.View.Self; notes != nil && l.typo == "" && s.Rows.FromFile && own.IsBuiltIn() {
 		absent := ml.Names(s.Rows.Lacks(own.Columns, own.Names))
 		if len(absent) > 0 && len(absent) < len(own.Columns) {
 			notes[0] = notes[0].WithFix(advice.Ignore(shell.Quote(shell.Columns(absent))))

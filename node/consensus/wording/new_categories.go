@@ -1,40 +1,45 @@
 package wording
 
 import (
-	"fmt"
 	"slices"
 
 	"caucus/ml"
 	"caucus/node/input"
+	"caucus/node/note"
 	"caucus/node/team"
 )
 
-// valueNote warns about a column's odd values, or returns "". Of the categories that no model card lists, such as a new
-// clinic or a typo, it names the most frequent. Cards omit rare categories, so an unlisted one is not necessarily new.
-func valueNote(voters []*team.Member, asked input.Rows, column int) string {
+// valueNote warns about a column's odd values; its text is empty if there are none. Of the categories that no model card
+// lists, such as a new clinic or a typo, it names the most frequent. Cards omit rare categories, so an unlisted one is
+// not necessarily new.
+func valueNote(voters []*team.Member, asked input.Rows, column int) note.Note {
 	known, isRelied := listedCategories(voters, asked.List[column])
 	if known == nil {
-		return oddValueNote(voters, asked, column)
+		return note.Note{Text: oddValueNote(voters, asked, column)}
 	}
 	commonest, count := unlistedCategories(known, asked.Values, column)
 	if count == 0 {
-		return ""
+		return note.Note{}
 	}
-	note := oddValueNote(voters, input.Rows{Names: asked.Names, Values: []ml.Row{commonest}}, column)
-	if note == "" { // a teammate's numeric column may accept that value, and not the others
-		note = oddValueNote(voters, asked, column)
+	odd := oddValueNote(voters, input.Rows{Names: asked.Names, Values: []ml.Row{commonest}}, column)
+	if odd == "" { // a teammate's numeric column may accept that value, and not the others
+		odd = oddValueNote(voters, asked, column)
 	}
 	const rare, warning = "rare or absent in the training data", "these predictions can be worse than the validation score"
 	isMost := asked.IsBulk() && 2*count > asked.Len()
 	switch name := known[0].Name; {
-	case note == "" && isMost:
-		return fmt.Sprintf("in most rows, %s has a category that is %s, so %s", name, rare, warning)
-	case note == "" && !hasOtherType(voters, name):
-		return fmt.Sprintf("the category %.100q of %s is %s", commonest[column], name, rare)
-	case note != "" && (isMost || isRelied && asked.IsBulk()): // in a single row, it is most likely a typo
-		return fmt.Sprintf("%s. No model was validated on a new %s, so %s", note, name, warning)
+	case odd == "" && isMost:
+		return note.Warning("in most rows, %s has a category that is %s, so %s", name, rare, warning)
+	case odd == "" && !hasOtherType(voters, name):
+		n := note.Warning("the category %.100q of %s is %s", commonest[column], name, rare)
+		if asked.IsBulk() { // a file has some rare categories, as the validation rows had
+			return n.AsHint()
+		}
+		return n
+	case odd != "" && (isMost || isRelied && asked.IsBulk()): // in a single row, it is most likely a typo
+		return note.Warning("%s. No model was validated on a new %s, so %s", odd, name, warning)
 	}
-	return note
+	return note.Note{Text: odd}
 }
 
 // unlistedCategories counts the rows whose category none of the known columns has, and returns one with the most frequent.

@@ -44,7 +44,7 @@ func Weights(v *team.View) api.Weights {
 		notes = append(notes, Choice())
 	}
 	out.Noted = api.NewNoted(notes)
-	out.Advice = append(notes.Fixes(), MemberFixes(v)...)
+	out.Advice = append(notes, onVoters(v)...).Fixes()
 	return out
 }
 
@@ -52,12 +52,13 @@ func Weights(v *team.View) api.Weights {
 func Choice() note.Note { return note.Choice.With().WithFix(advice.ForAnyone) }
 
 // MemberFixes returns the fixes in the notes of OnMember, for all voters.
-func MemberFixes(v *team.View) []advice.Advice {
-	var notes note.List
+func MemberFixes(v *team.View) []advice.Advice { return onVoters(v).Fixes() }
+
+func onVoters(v *team.View) (notes note.List) {
 	for _, m := range v.Voters {
 		notes = append(notes, OnMember(v, m)...)
 	}
-	return notes.Fixes()
+	return notes
 }
 
 // copies names the voters that share a vote.

@@ -143,28 +143,17 @@ func Rare(e api.Evaluation, minRows int) (found note.List) {
 	return found
 }
 
-// MissedRare returns one note for the findings of Rare. It is a warning if the recall of some class is below 50%.
-func MissedRare(found note.List) note.List {
-	if len(found) == 0 {
-		return nil
+// MergeRare returns one note for the findings of Rare.
+func MergeRare(found note.List) note.List {
+	if len(found) < 2 {
+		return found
 	}
 	var labels, recalls []string
-	isMissed := false
 	for _, n := range found {
-		rows, _ := n.Values["rows"].(int)
-		right, _ := n.Values["found"].(int)
 		labels = append(labels, fmt.Sprint(n.Values["label"]))
-		recalls = append(recalls, fmt.Sprintf("%d of %d", right, rows))
-		isMissed = isMissed || 2*right < rows
+		recalls = append(recalls, fmt.Sprint(n.Values["found"], " of ", n.Values["rows"]))
 	}
-	all := found[0]
-	if len(found) > 1 {
-		all = note.RareLabels.With("labels", labels, "recalls", recalls, "without", all.Values["without"])
-	}
-	if !isMissed {
-		all = all.AsHint()
-	}
-	return note.List{all}
+	return note.List{note.RareLabels.With("labels", labels, "recalls", recalls, "without", found[0].Values["without"])}
 }
 
 // countsOf returns a label's number of rows, true positives and false positives.

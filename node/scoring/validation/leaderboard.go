@@ -241,7 +241,7 @@ func (b *LeaderboardBuilder) finish(about *note.Kind, totalRows int, onTable boo
 		e.Findings = append(e.Findings, api.NewFindings(part)...)
 	}
 	e.About = abouts.Join()
-	e.AddNotes(append(metrics.MissedRare(rare), notes...)...)
+	e.AddNotes(slices.Concat(metrics.MergeRare(rare), notes)...)
 	e.Findings = slices.Concat(api.NewFindings(abouts...), e.Findings, api.NewFindings(append(rare, notes...)...))
 	slices.SortFunc(e.Members, func(a, b api.Score) int { return cmp.Compare(a.Name, b.Name) })
 	e.Method, e.Target = b.combiner.Method, v.Self.Target
