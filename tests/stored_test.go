@@ -387,7 +387,7 @@ func TestFolderOfALaterRelease(t *testing.T) {
 		t.Fatal(err)
 	}
 	secret, _ := os.ReadFile(folder.Path("secret.json"))
-	if err := folder.Write("secret.json", bytes.Replace(secret, []byte(`"format":2`), []byte(`"format":11`), 1)); err != nil {
+	if err := folder.Write("secret.json", bytes.Replace(secret, []byte(`"format":2`), []byte(`"format":12`), 1)); err != nil {
 		t.Fatal(err)
 	}
 	folder.Close()

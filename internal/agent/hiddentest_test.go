@@ -123,7 +123,7 @@ func testNewCompetitionNeedsConsentAndKeepsOldScores(t *simulation.T) {
 	teacher.has(question, "seen 30 of these in an earlier test", `--yes \w+$`)
 	yes := question[strings.LastIndex(question, " ")+1:]
 	teacher.serve("--new-contest", "--yes", yes)
-	if board := teacher.send("GET /board", ""); strings.Contains(board, "ana") {
+	if board := teacher.send("GET /board", ""); strings.Contains(board, `"ana"`) {
 		t.Errorf("the new board is %s", board)
 	}
 	teacher.has(fmt.Sprint(teacher.try("--new-contest", "--yes", yes)), "A new competition would begin") // the user repeats the command

@@ -75,7 +75,9 @@ func missingFeatures(s subject) note.List {
 		}
 	}
 	notes := l.notes()
-	if own := s.View.Self; notes != nil && l.typo == "" && s.Rows.FromFile && own.IsBuiltIn() {
+	own := s.View.Self
+	canRetrain := own.IsBuiltIn() && own.Digest != "" && !own.IsIris() && !s.View.Learned.IsPacked
+	if notes != nil && l.typo == "" && s.Rows.FromFile && canRetrain {
 		absent := ml.Names(s.Rows.Lacks(own.Columns, own.Names))
 		if len(absent) > 0 && len(absent) < len(own.Columns) {
 			notes[0] = notes[0].WithFix(advice.Ignore(shell.Quote(shell.Columns(absent))))

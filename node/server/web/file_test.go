@@ -48,7 +48,7 @@ func TestBatchShowsMissingFeaturesAndUncertainRows(t *testing.T) {
 	p := open(t, flowers(t)[0].WebUILink())
 	p.drop("plant,petal_length,petal_width\n" + strings.Repeat("small,1.4,0.2\n", 5001) + "between,4.9,1.65\n") // the last row goes into a second request
 	p.see("#scored .headline", "5,001 confident, 1 to check")
-	p.see("#scored .warn", "sepal_length, sepal_width")
+	p.see("#scored .warn", "sepal_length and sepal_width")
 	p.seeNoFlag()
 	p.wait(onScreen("#scored .warn"))
 	p.wait(`/^5,002.* predicts .*between/.test(document.querySelector("#doubts tbody").textContent)`)

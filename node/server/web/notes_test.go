@@ -14,9 +14,9 @@ import (
 func TestAskFollowsAJoin(t *testing.T) {
 	nodes := startNodes(t, dataset.Iris(), 2)
 	p := open(t, nodes[0].WebUILink())
-	p.see("#answer", "all 2 predict")
+	p.see("#answer", "All 2 predict")
 	startNode(t, member(t, dataset.Iris(), 2), nodes)
-	p.see("#answer", "all 3 predict")
+	p.see("#answer", "All 3 predict")
 	p.clean()
 }
 

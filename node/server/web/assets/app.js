@@ -33,6 +33,7 @@ import { makeTestBox } from "./test.js";
 
 let ownName; // of this node
 let askedValues; // the row of the prediction that is shown
+let isOutdated = false; // that prediction is from other voters
 let weighedVoters; // their ids, when the weights were last ready
 
 const show = {
@@ -88,6 +89,7 @@ function start(card) {
   makeTestBox(card);
   makeRanking(() => ownName);
   offerReports();
+  whenShown("ask-tab", renewAnswer);
   if (hasPassword()) whenShown("test-tab", showOwnScoreboard);
   if (hasPassword()) whenShown("test-tab", showMarks);
   if (hasPassword()) monitorTeam();
@@ -108,21 +110,32 @@ async function askRow(unlisted, values = row()) {
   showCode();
   if (columns[0]?.picture && !row()[0]) return; // a setting has changed before the first picture
   askedValues = values;
+  isOutdated = false;
   const answer = await askAll(values, unlisted);
   if (answer) showMap({ voters: answer.votes.filter((vote) => vote.outcome !== "offline").map((vote) => vote.node) }, values);
+  renewAnswer(); // if the voters have changed meanwhile
 }
 
 /**
- * followVoters predicts the shown row again when the voters have changed, so that its weights are current. Like the map,
- * it does not do that with images, external models or a class.
+ * followVoters notes whether the voters have changed, so that the shown prediction has old weights.
  * @param {{node: string}[]} members
  */
 function followVoters(members) {
   const voters = members.map(({ node }) => node).sort().join();
-  const hasChanged = weighedVoters !== undefined && voters !== weighedVoters;
+  isOutdated ||= weighedVoters !== undefined && voters !== weighedVoters;
   weighedVoters = voters;
+  renewAnswer();
+}
+
+/**
+ * renewAnswer predicts the shown row again, if that is outdated and in sight. Like the map, it does not do that with
+ * images, external models or a class.
+ * @returns {void}
+ */
+function renewAnswer() {
   const isCheap = !task.external && !task.role && !columns[0]?.picture;
-  if (hasChanged && isCheap && askedValues && byId("answer").ariaBusy !== "true") askRow(true, askedValues);
+  const isIdle = !byId("ask-tab").hidden && byId("answer").ariaBusy !== "true";
+  if (isOutdated && isCheap && isIdle && askedValues) askRow(true, askedValues);
 }
 
 function trouble(text) {
