@@ -14,7 +14,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/internal/output"
-	"caucus/internal/phrase"
 	"caucus/internal/terminal"
 	"caucus/internal/terminal/describe"
 	"caucus/node/api"
@@ -155,6 +154,11 @@ func showEvaluation(e api.Evaluation, columns report.Columns, nodeURL string) {
 	if e.Joint.Counted > 0 {
 		printTable(os.Stdout, board.Cells())
 	}
+	if i := slices.IndexFunc(board.Remarks, func(remark string) bool { return isOnUnasked(e, remark) }); i >= 0 {
+		command := programName() + " evaluate " + quote(cmp.Or(e.File, "FILE.csv")) + describe.NodeFlag(nodeURL)
+		thisHost.Terminal.Hint(board.Remarks[i], "To send them your rows: "+command)
+		board.Remarks = slices.Delete(slices.Clone(board.Remarks), i, i+1)
+	}
 	sentences := slices.DeleteFunc(append([]string{e.Verdict}, board.Remarks...), func(s string) bool { return s == "" })
 	if e.Joint.Counted > 0 && len(sentences) > 0 {
 		fmt.Println()
@@ -163,9 +167,12 @@ func showEvaluation(e api.Evaluation, columns report.Columns, nodeURL string) {
 		fmt.Println(clean(sentence))
 	}
 	showNotes(board.Missing)
-	if e.Unasked != nil {
-		command := programName() + " evaluate " + quote(cmp.Or(e.File, "FILE.csv")) + describe.NodeFlag(nodeURL)
-		thisHost.Terminal.Hint("your rows were not sent to "+phrase.Few(e.Unasked), "To send them, and evaluate all: "+command)
-	}
 	show(e.NoteList()...)
+}
+
+// isOnUnasked reports whether a remark is that on a member to which this node has not sent its rows.
+func isOnUnasked(e api.Evaluation, remark string) bool {
+	return slices.ContainsFunc(e.Members, func(s api.Score) bool {
+		return slices.Contains(e.Unasked, s.Name) && strings.HasSuffix(remark, ": "+s.Note+".")
+	})
 }
