@@ -70,6 +70,7 @@ func (c *Cluster) switchToken(
 	c.fetchHistory(ctx, peer)
 	c.applyRemovals(theirs)
 	c.announceHistory()
+	c.tellPin(peer) // its session may have begun before this node had the token
 	return err
 }
 

@@ -326,6 +326,7 @@ func TestUndeliveredAdminResignationArrivesOnRejoin(t *testing.T) {
 		team := newClass(t, "bo")
 		ana, bo := team[0], team[1]
 		bo.Stop()
+		time.Sleep(time.Second) // until ana has noticed
 		alone, err := ana.API().Leave(t.Context())
 		if err != nil {
 			t.Fatal(err)
