@@ -51,6 +51,7 @@ var (
 
 	LowerThreshold    = Advice{Code: "lower_threshold", Text: "To find more, give that class a low --threshold", Setting: "threshold"}
 	FixWeights        = Advice{Code: "fix_weights", Text: "To overrule that, pass --weights", Setting: "weights"}
+	PrepareFeatures   = Advice{Code: "prepare_features", Text: "If its notebook computes such features, pass that function to caucus.share as prepare="}
 	LabelRows         = Advice{Code: "label_rows", Text: "To add them: caucus label FILE.csv"}
 	ReadProbabilities = Advice{Code: "read_probabilities", Text: "If an app returns them, start its node with --reply-probabilities"}
 )

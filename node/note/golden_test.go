@@ -69,7 +69,7 @@ var fixes = map[*note.Kind][]advice.Advice{
 	note.NotLent:            {matchByID},
 	note.OtherTable:         {matchByID},
 	note.MatchedByID:        {advice.AskLive},
-	note.MissingFeatures:    {advice.Ignore("age")},
+	note.MissingFeatures:    {advice.Ignore("age"), advice.PrepareFeatures},
 	note.MissesRareClass:    {advice.Balance, advice.LowerThreshold},
 	note.NoInterval:         {advice.LabelRows},
 	note.AssumedProbability: {advice.ReadProbabilities},

@@ -14,6 +14,7 @@ SENTENCES = {
     "balance": "To find more: {}",
     "lower_threshold": "To find more, give that class a low threshold",
     "fix_weights": "To overrule that, pass weights",
+    "prepare_features": "If its notebook computes such features, pass that function to caucus.share as prepare=",
     "match_by_id": "To match rows by id, each member shares with {}",
 }
 

@@ -165,8 +165,9 @@ class Contest(unittest.TestCase):
         for team in [caucus.Classifier(node), caucus.load("tree.caucus"), caucus.load("team.caucus")]:
             with warned() as said:
                 for _ in range(2):
-                    team.predict(pandas.DataFrame({"Pclass": [1] * 1500, "Fare": 30, "Cabin": "C85"}))
-            self.assertEqual(text(said).count("no model receives these columns: Cabin"), 1, text(said))
+                    team.predict(pandas.DataFrame({"Pclass": [1] * 1500, "Cabin": "C85"}))
+            self.assertEqual(text(said).count("needs Fare, which is missing"), 1, text(said))
+            self.assertNotIn("Cabin", text(said))  # an unused column is only a hint
 
     def test_who_is_blind_is_named(self) -> None:
         link = None
@@ -185,9 +186,9 @@ class Contest(unittest.TestCase):
         with warned() as said:
             caucus.Classifier(node).predict(TEST)
         for notes in [text(said), subprocess.run(command, capture_output=True, text=True).stderr]:
-            self.assertIn("node-3's model needs Title and Family, which this file lacks", notes)
-            self.assertIn("node-1's model needs Sex as a number, which this file lacks", notes)
-            self.assertEqual((notes.count("lacks"), notes.count("prepare=")), (2, 1), notes)
+            self.assertIn("the model of node-3 needs Title and Family, which are missing", notes)
+            self.assertIn("the model of node-1 needs Sex as a number, which is missing", notes)
+            self.assertEqual((notes.count(" missing"), notes.count("prepare=")), (2, 1), notes)
 
     def test_two_functions_are_no_copies(self) -> None:
         X = TRAIN[["Pclass", "Fare"]]

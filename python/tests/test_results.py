@@ -141,3 +141,8 @@ def test_one_hot_input_is_explained_with_a_warning(share: Share) -> None:
     with pytest.warns(UserWarning, match="were decoded"):
         explained = team.explain(pd.get_dummies(homes)[1:2])
     assert explained["values"][0] == pytest.approx([0, 10], abs=0.01)
+
+
+def test_a_node_points_to_the_estimators() -> None:
+    with pytest.raises(AttributeError, match=r"use caucus\.Classifier\(node\)\.predict\(X\)"):
+        caucus.Node("http://localhost:5001", "secret").predict

@@ -13,77 +13,99 @@ import (
 	"caucus/node/team"
 )
 
-// A lack is the features that some members use, and the rows do not have.
+// A lack is the features that a member uses, and the rows do not have.
 type lack struct {
-	features, members []string
-	isKey             bool   // a model is much worse without them
-	typo              string // a column that no model receives, and that resembles one of them
-}
-
-func (l *lack) add(member string, features ...string) {
-	if len(features) > 0 && !slices.Contains(l.members, member) {
-		l.members = append(l.members, member)
-	}
-	for _, name := range features {
-		if !slices.Contains(l.features, name) {
-			l.features = append(l.features, name)
-		}
-	}
+	*team.Member
+	features []string
+	isKey    bool // its model is much worse without them
 }
 
 // lackOf finds the columns that a batch does not have. A single row lacks none: its user left them out on purpose.
-func lackOf(view *team.View, asked input.Rows) (l lack) {
-	if !asked.IsBatch() || asked.AreImages() {
+func lackOf(view *team.View, m *team.Member, asked input.Rows) lack {
+	l := lack{Member: m}
+	isByID := m.Profile != nil && m.LentInUse.IsPredictions() && m.RowIDs != nil && view.Self.RowIDs != nil
+	if !asked.IsBatch() || asked.AreImages() || m.Profile == nil || isByID { // an id needs no other column
 		return l
 	}
-	for _, m := range view.Voters {
-		isByID := m.LentInUse.IsPredictions() && m.RowIDs != nil && view.Self.RowIDs != nil // an id needs no other column
-		if m.Profile != nil && !isByID {
-			l.add(m.Name, asked.MissingFor(m.Card.Card, m.Names)...)
-		}
-	}
-	l.isKey = slices.ContainsFunc(asked.Lacks(view.Self.Columns, view.Self.Names), input.IsKeyFeature)
-	for _, name := range asked.List {
-		if l.features != nil && !view.HasColumn(name) && phrase.Similar(name, l.features) != "" {
-			l.typo = name
-		}
-	}
+	l.features = asked.MissingFor(m.Card.Card, m.Names)
+	l.isKey = m.ID == view.Self.ID && slices.ContainsFunc(asked.Lacks(m.Columns, m.Names), input.IsKeyFeature)
 	return l
 }
 
-func (l lack) notes() note.List {
+// addKey adds a feature that the model relies on, and that most rows have no value for.
+func (l *lack) addKey(feature string) {
+	l.isKey = true
 	if l.features == nil {
-		return nil
+		l.features = []string{feature}
 	}
-	return note.List{note.MissingFeatures.With("features", l.features, "members", l.members, "key", l.isKey, "typo", l.typo)}
 }
 
-// missingFeatures gives one note for all features that a batch lacks, or has in too few rows. For a single row, that is
-// its Doubt.
+// missingFeatures warns of the features that a batch lacks, or has in too few rows. For a single row, that is its Doubt.
 func missingFeatures(s subject) note.List {
 	if !s.Rows.IsBatch() {
 		return nil
 	}
-	var l lack
-	if !s.IsUsual {
-		l = lackOf(s.View, s.Rows)
-	}
-	for i := range s.Voters {
+	lacks := make([]lack, len(s.Voters))
+	for i, m := range s.View.Voters {
+		lacks[i].Member = m
+		if !s.IsUsual {
+			lacks[i] = lackOf(s.View, m, s.Rows)
+		}
 		if v := &s.Voters[i]; v.LacksKeyColumn {
-			l.add(v.Name, v.Lacks[0])
-			l.isKey = true
+			lacks[i].addKey(v.Lacks[0])
 		}
 	}
-	notes := l.notes()
-	own := s.View.Self
-	canRetrain := own.IsBuiltIn() && own.Digest != "" && !own.IsIris() && !s.View.Learned.IsPacked
-	if notes != nil && l.typo == "" && s.Rows.FromFile && canRetrain {
-		absent := ml.Names(s.Rows.Lacks(own.Columns, own.Names))
-		if len(absent) > 0 && len(absent) < len(own.Columns) {
-			notes[0] = notes[0].WithFix(advice.Ignore(shell.Quote(shell.Columns(absent))))
+	return lackNotes(s.View, s.Rows, lacks)
+}
+
+// lackNotes gives one note to all members that lack the same features.
+func lackNotes(view *team.View, asked input.Rows, lacks []lack) (notes note.List) {
+	lacks = slices.DeleteFunc(lacks, func(l lack) bool { return len(l.features) == 0 })
+	for len(lacks) > 0 && len(notes) < MaxNotes/2 {
+		first := lacks[0]
+		var names []string
+		var others []lack
+		for _, l := range lacks {
+			if slices.Equal(l.features, first.features) {
+				names = append(names, l.Name)
+				first.isKey = first.isKey || l.isKey
+			} else {
+				others = append(others, l)
+			}
 		}
+		typo := typoOf(view, asked, first.features)
+		n := note.MissingFeatures.With("features", first.features, "members", names, "key", first.isKey, "typo", typo)
+		if typo == "" {
+			n.Fix = fixFor(view, asked, first.Member)
+		}
+		notes = append(notes, n)
+		lacks = others
 	}
 	return notes
+}
+
+// typoOf returns a column that no model receives and that resembles one of some features, or "".
+func typoOf(view *team.View, asked input.Rows, features []string) string {
+	for _, name := range asked.List {
+		if !view.HasColumn(name) && phrase.Similar(name, features) != "" {
+			return name
+		}
+	}
+	return ""
+}
+
+// fixFor says how m's model can do without the columns that the rows lack, or returns nil.
+func fixFor(view *team.View, asked input.Rows, m *team.Member) *advice.Advice {
+	absent := ml.Names(asked.Lacks(m.Columns, m.Names))
+	canRetrain := m.ID == view.Self.ID && m.Digest != "" && !m.IsIris() && !view.Learned.IsPacked
+	switch {
+	case len(absent) == 0:
+	case !m.IsBuiltIn() && !m.IsExternal():
+		return new(advice.PrepareFeatures)
+	case m.IsBuiltIn() && canRetrain && asked.FromFile && len(absent) < len(m.Columns):
+		return new(advice.Ignore(shell.Quote(shell.Columns(absent))))
+	}
+	return nil
 }
 
 // reliesOn words the doubt about a single row: "a model relies on age, which is missing". Pass one name per model.

@@ -11,18 +11,17 @@ import (
 
 // OnSingle returns the notes on one member's predictions, which anyone may read.
 func OnSingle(view *team.View, asked input.Rows, s *consensus.Single) note.List {
-	var notes note.List
-	var l lack
-	if !s.IsUsual {
-		l = lackOf(view, asked)
-		notes = inputNotes(view, asked)
-	}
 	first, m := &s.Ballots[0], s.Member
-	if lacks, loss := m.Importance.MissingColumns(s.Given); loss > 0 && first.Abstain == "" {
-		l.add(m.Name, lacks[0])
-		l.isKey = true
+	l := lack{Member: m}
+	var values note.List
+	if !s.IsUsual {
+		l = lackOf(view, m, asked)
+		values = inputNotes(view, asked)
 	}
-	notes = append(l.notes(), notes...)
+	if lacks, loss := m.Importance.MissingColumns(s.Given); loss > 0 && first.Abstain == "" {
+		l.addKey(lacks[0])
+	}
+	notes := append(lackNotes(view, asked, []lack{l}), values...)
 	notes = append(notes, note.Warnings(asked.Notes...).Public()...)
 	predicted := ""
 	if len(s.Ballots) == 1 && first.Abstain == "" && len(m.Classes) > 0 {

@@ -35,6 +35,7 @@ export const sentences = {
   for_anyone: () => "For anyone’s rows, choose “No, from anywhere”.",
   for_me: () => "For rows like your own, choose “Yes, from the same place”.",
   fix_weights: () => "To overrule that, change the weights in the “Team” tab.",
+  prepare_features: () => "If its notebook computes such features, pass that function to caucus.share as prepare.",
   label_rows: () => "Enter the true value below a prediction.",
 
   // The web UI has no control for these.
