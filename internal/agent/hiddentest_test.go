@@ -254,7 +254,7 @@ func testNodeRestartsAfterCrashAtEachSettingsWrite(t *simulation.T) {
 	teacher.serve("--data", teacher.write("b.csv", plants(500)), "--drop", "grower", "--hand-out", "--yes", "all")
 	next := teacher.handsOut()
 	teacher.serve("--hand-out=false").Stop()
-	for i, want := range []string{old, next, next, next, next, "", "", ""} {
+	for i, want := range []string{old, next, next, next, "", "", "", ""} { // so is --hand-out=false
 		killed := newPerson(t, "teacher")
 		killed.Home = copies[i]
 		if killed.serve(); want != "" && killed.handsOut() != want {

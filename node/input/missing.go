@@ -44,6 +44,9 @@ func (r *Rows) MarkAsList(features []api.Features) {
 	}
 }
 
+// AsNumber follows the name of a numeric feature for which the rows have only text.
+const AsNumber = " as a number"
+
 // MissingFor lists the columns of a member's model that the rows lack, or that hold text where it needs numbers.
 func (r Rows) MissingFor(member ml.Card, names Names) []string {
 	lacking := ml.Names(r.Lacks(member.Columns, names))
@@ -58,7 +61,7 @@ func (r Rows) MissingFor(member ml.Card, names Names) []string {
 		isOdd := func(row ml.Row) bool { return !row[index].IsUnknown() && c.IsUnparsable(row[index]) }
 		isRead := func(row ml.Row) bool { return !row[index].IsUnknown() && !c.IsUnparsable(row[index]) }
 		if !slices.ContainsFunc(r.Values, isRead) && slices.ContainsFunc(r.Values, isOdd) {
-			lacking = append(lacking, c.Name+" as a number")
+			lacking = append(lacking, c.Name+AsNumber)
 		}
 	}
 	return lacking

@@ -35,8 +35,8 @@ func lackOf(view *team.View, m *team.Member, asked input.Rows) lack {
 // addKey adds a feature that the model relies on, and that most rows have no value for.
 func (l *lack) addKey(feature string) {
 	l.isKey = true
-	if l.features == nil {
-		l.features = []string{feature}
+	if !slices.Contains(l.features, feature) && !slices.Contains(l.features, feature+input.AsNumber) {
+		l.features = append(l.features, feature)
 	}
 }
 
