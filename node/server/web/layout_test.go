@@ -65,6 +65,25 @@ func TestManyFeaturesAndClassesNeedNoInnerScrolling(t *testing.T) {
 	p.clean()
 }
 
+func TestFormAndPredictionNameTheImportantFeature(t *testing.T) {
+	var csv strings.Builder
+	for column := range 29 {
+		fmt.Fprintf(&csv, "c%d,", column)
+	}
+	csv.WriteString("key,kind\n")
+	for row := range 200 {
+		for column := range 29 {
+			fmt.Fprintf(&csv, "%d.5,", row/2*(column+1)%31)
+		}
+		fmt.Fprintf(&csv, "%d.5,kind-%d\n", row%2*100+row%7, row%2)
+	}
+	p := open(t, startNodes(t, tableOf(t, csv.String()), 1)[0].WebUILink())
+	p.ready()
+	p.wait(`document.getElementById("value-29").checkVisibility()`)
+	p.see(".asked.on-page", "For key")
+	p.clean()
+}
+
 func TestReloadKeepsTabAndAddsNoRecentRequest(t *testing.T) {
 	n := startNodes(t, dataset.Iris(), 1)[0]
 	p := open(t, n.WebUILink())

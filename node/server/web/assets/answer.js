@@ -3,7 +3,7 @@ import { call, hasPassword, stream } from "./api.js";
 import { picker, truthName } from "./cluster.js";
 import { addLabels, banner, bar, byId, colour, el, fill, keepNames, percent, prose, sentence, tag, task } from "./dom.js";
 import { explanationOf } from "./explanation.js";
-import { columns, question } from "./form.js";
+import { columns, namingOrder, question } from "./form.js";
 import { showTeam } from "./header.js";
 import { hintsIn, notesOf, warningsIn } from "./notes.js";
 import { grouped, isNumber, numberLine } from "./number.js";
@@ -109,7 +109,7 @@ const said = (answer, label) => (isNumber(answer) ? grouped(label) : label);
 /** asked begins the sentence that the answer ends. */
 function asked(row) {
   if (columns[0].picture) return el("img", { class: "photo", src: row[0], alt: "The input image" });
-  const values = row.flatMap((value, i) => (value === null ? [] : [[columns[i].name, String(value)]]));
+  const values = namingOrder().flatMap((i) => ((row[i] ?? null) === null ? [] : [[columns[i].name, String(row[i])]]));
   const first = (n, where) => el("p", { class: `asked muted ${where}` }, "For ",
     values.slice(0, n).map(([name, value], i) => [i > 0 && ", ", `${name}\u00a0`, el("b", null, value)]),
     values.length > n && ` and ${values.length - n} more`, ":");

@@ -86,11 +86,25 @@ export function know({ columns: known, others = [], choice = false, facts }) {
 function foldFields() {
   const fit = byId("fields").classList.contains("roomy") ? 6 : 8;
   const isFolded = !showsAll && columns.length > fit + 4;
-  const importance = (i) => relies.find(({ column }) => column === columns[i].name)?.loss ?? 0;
-  const shown = [...columns.keys()].sort((a, b) => importance(b) - importance(a) || (columns[b].tells ?? 0) - (columns[a].tells ?? 0)).slice(0, fit);
+  const shown = byImportance().slice(0, fit);
   inputs.forEach((field, i) => { field.parentElement.hidden = isFolded && !shown.includes(i); });
   Object.assign(byId("all-fields"), { hidden: !isFolded, textContent: `Show all ${columns.length} features` });
 }
+
+/**
+ * byImportance returns the indexes of the columns, the most important first.
+ * @returns {number[]}
+ */
+function byImportance() {
+  const loss = (i) => relies.find(({ column }) => column === columns[i].name)?.loss ?? 0;
+  return [...columns.keys()].sort((a, b) => loss(b) - loss(a) || (columns[b].tells ?? 0) - (columns[a].tells ?? 0));
+}
+
+/**
+ * namingOrder returns the indexes of the columns for a sentence that names only the first few.
+ * @returns {number[]}
+ */
+export const namingOrder = () => (byId("all-fields").hidden ? [...columns.keys()] : byImportance());
 
 function addField(column, i) {
   inputs[i] = input(column, { id: `value-${i}`, "aria-describedby": `hint-${i}` });
