@@ -182,8 +182,7 @@ func testMemberWithSwappedClassesIsMuted(t *simulation.T) {
 	startLender(t, root, "bo", "tree", berries(3, "good", "poison"), ana)
 	startLender(t, root, "cy", "tree", berries(5, "poison", "good"), ana)
 	eventually(t, "cy predicts good where your rows have poison, and poison where they have good. "+
-		"Are its class labels swapped?, "+
-		"cy is muted, since others do far better in this node's validation. "+
+		"Are its class labels swapped? It is muted. "+
 		"To overrule that: caucus set --trust cy"+nodeFlag(ana), func() string {
 		c, err := clientOf(ana).Consensus(t.Context(), api.Features{List: ml.Row{ml.Number(14), ml.Number(5)}}, api.Options{})
 		if err != nil || len(c.Votes) != 3 || c.Votes[2].Weight > 0.2 || c.Label != "good" {

@@ -87,7 +87,8 @@ func allNotes() (all note.List) {
 			all = append(all, plain.WithFix(fix))
 		}
 	}
-	return all
+	const swap = "predicts flu where your rows have gout. Are its class labels swapped?"
+	return append(all, note.Muted.With("members", []string{"bo"}, "swap", swap).WithFix(trust))
 }
 
 // wordedBy runs a program that reads a reply, and prints the texts of its notes as JSON.

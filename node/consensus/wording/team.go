@@ -3,6 +3,7 @@ package wording
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"caucus/internal/advice"
 	"caucus/ml"
@@ -11,20 +12,22 @@ import (
 	"caucus/node/consensus"
 	"caucus/node/note"
 	"caucus/node/team"
+	"caucus/node/team/compare"
 )
 
 // This file has the notes on the team, which predictions, weights, members and leaderboards share.
 
 func teamNotes(s subject) note.List { return s.View.Notes }
 
-func audit(s subject) note.List {
-	var muted []*team.Member
+func audit(s subject) note.List { return Audit(s.View, s.mutedVoters()...) }
+
+func (s subject) mutedVoters() (muted []*team.Member) {
 	for _, m := range s.View.Voters {
 		if s.IsMuted(m) {
 			muted = append(muted, m)
 		}
 	}
-	return Audit(s.View, muted...)
+	return muted
 }
 
 // Audit returns the findings that the owner can overrule: that the team disputes this node's table, who among some members
@@ -49,25 +52,30 @@ func Dispute(v *team.View) note.List {
 	return nil
 }
 
-// Muted names the muted ones among some members.
+// Muted names the muted ones among some members. For a single one with swapped classes, it gives that as the cause.
 func Muted(v *team.View, members ...*team.Member) note.List {
 	var names, refs []string
+	var mismatch compare.Mismatch
 	for _, m := range members {
 		if v.Learned.IsMuted(m) && m.CanVote() {
 			names = append(names, m.Name)
 			refs = append(refs, m.Ref)
+			mismatch = m.Mismatch
 		}
 	}
-	if names == nil {
+	switch {
+	case names == nil:
 		return nil
+	case len(names) == 1 && mismatch.Swapped:
+		return note.List{muted(v, refs, "members", names, "swap", mismatch.Text)}
 	}
-	return note.List{muted(v, names, refs)}
+	return note.List{muted(v, refs, "members", names)}
 }
 
 // OnMember returns the findings about one member, for a place that already names it.
 func OnMember(v *team.View, m *team.Member) (notes note.List) {
 	if v.Learned.IsMuted(m) && m.CanVote() {
-		notes = append(notes, muted(v, nil, []string{m.Ref}))
+		notes = append(notes, muted(v, []string{m.Ref}))
 	}
 	if m == v.Self {
 		notes = append(notes, Dispute(v)...)
@@ -75,8 +83,8 @@ func OnMember(v *team.View, m *team.Member) (notes note.List) {
 	return notes
 }
 
-func muted(v *team.View, names, refs []string) note.Note {
-	n := note.Muted.With("members", names, "packed", v.Learned.IsPacked)
+func muted(v *team.View, refs []string, values ...any) note.Note {
+	n := note.Muted.With(append(values, "packed", v.Learned.IsPacked)...)
 	if v.Learned.IsPacked {
 		return n.WithFix(advice.FixWeights)
 	}
@@ -148,11 +156,17 @@ func otherTable(s subject) note.List {
 // tableDifferences returns the first few differences between the members' tables that affect this prediction.
 func tableDifferences(s subject) (notes note.List) {
 	for _, d := range s.View.Findings() {
-		if len(notes) < MaxNotes/2 && s.isAffectedBy(d) {
+		if len(notes) < MaxNotes/2 && s.isAffectedBy(d) && !s.isCauseOfMuting(d) {
 			notes = append(notes, note.Warning("%s", d.Text).Public())
 		}
 	}
 	return notes
+}
+
+// isCauseOfMuting reports whether the note on muted members states d already.
+func (s subject) isCauseOfMuting(d api.Difference) bool {
+	states := func(n note.Note) bool { return strings.HasPrefix(n.Text, d.Text) }
+	return d.Kind == api.InLabels && slices.ContainsFunc(Muted(s.View, s.mutedVoters()...), states)
 }
 
 func (s subject) isAffectedBy(d api.Difference) bool {
