@@ -44,6 +44,7 @@ const (
 	Nearby        Key = "nearby"
 	Here          Key = "here"
 	MembersOnly   Key = "members-only"
+	AllowOrigin   Key = "allow-origin"
 	Config        Key = "config"
 
 	LLMKeyFile       Key = "llm-key-file"

@@ -82,3 +82,33 @@ func TestSavedDropIsOptionalInNextTableIgnoringCase(t *testing.T) {
 		t.Errorf("the table may lack %q", got)
 	}
 }
+
+func TestInterruptedStartKeepsOnlyWhatSharesLess(t *testing.T) {
+	for _, c := range []struct{ first, interrupted, want string }{
+		{"--lend", "--lend=false", "lend=false"},
+		{"--hand-out", "--hand-out=false", "hand-out=false"},
+		{"--test t.csv", "--test=", "test="},
+		{"--id case", "--id=", "id="},
+		{"--tunnel ngrok", "--tunnel=", "tunnel="},
+		{"--allow-guessing", "--allow-guessing=false", "allow-guessing=false"},
+		{"--allow-origin *", "--allow-origin=", "allow-origin="},
+		{"--lend", "--answers new.csv", "lend=false"},
+		{"--lend --answers new.csv", "--answers new.csv", "answers=new.csv lend=true"},
+		{"--lend --answers new.csv", "--answers=", "answers=new.csv lend=true"},
+		{"--here", "--here=false --lend --test t.csv --tunnel ngrok", "here=true"},
+	} {
+		t.Run(c.first+" then "+c.interrupted, func(t *testing.T) {
+			root := t.TempDir()
+			start(t, root, "--data a.csv "+c.first)
+			folder := openFolder(t, root)
+			record := settings.ReadLast(folder.Path("")).Record
+			record.Stored = settings.Apply(record.Stored, command(t, c.interrupted)).Stored
+			record.SaveRestrictions(folder)
+			folder.Close()
+			all, _ := start(t, root, "")
+			if got := strings.Fields(strings.Replace(all, "data=a.csv", "", 1)); strings.Join(got, " ") != c.want {
+				t.Errorf("got %q, want %q", got, c.want)
+			}
+		})
+	}
+}

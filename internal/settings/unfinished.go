@@ -14,8 +14,9 @@ const unfinishedFile = "starting.json"
 // whole by WriteJoin instead. undo is for a start that fails.
 func (r Record) SaveRestrictions(folder *state.Folder) (undo func()) {
 	earlier := readUnfinished(folder.Path(""))
-	ofFile := r.Effective.Where(func(k Key) bool { return r.Effective.Source(k) == FromFile })
-	stricter := ReadLast(folder.Path("")).restrictedBy(ofFile.Merge(r.Saved()))
+	lasts := func(k Key) bool { return r.Effective.Source(k) != FromEnvironment && r.Effective.Source(k) != Implied }
+	lasting := r.Effective.Where(lasts).Merge(r.Saved()) // Saved alone omits the file's entries, and empty values
+	stricter := ReadLast(folder.Path("")).restrictedBy(lasting)
 	if !stricter.IsEmpty() && len(r.Joining) == 0 {
 		writeUnfinished(folder, earlier.Merge(stricter))
 	}
@@ -39,16 +40,18 @@ func writeUnfinished(folder *state.Folder, stricter Settings) {
 	_ = folder.Write(unfinishedFile, text)
 }
 
-// restrictedBy returns the settings that change if the node takes over only the restrictions of other, and its end of
-// lending and of handing out.
+// restrictedBy returns the settings that change if the node takes over only the restrictions of other, and what that has
+// stopped sharing.
 func (l *Last) restrictedBy(other Settings) Settings {
 	other.Drop = withoutTarget(other.Drop, l.Task.Target)
-	stricter := l.Effective.tighteningBy(other)
-	if l.Effective.Lend && !other.Lend {
-		stricter = stricter.Merge(other.Only(Lend))
+	isEnded := func(k Key) bool {
+		isSharing := k.Is(sharing) || k == AllowGuessing || k == AllowOrigin
+		return isSharing && l.Effective.IsOn(k) && !other.IsOn(k)
 	}
-	if l.Effective.HandOut && !other.HandOut {
-		stricter = stricter.Merge(other.Only(HandOut))
+	stricter := l.Effective.tighteningBy(other).Merge(other.Where(isEnded))
+	if l.Effective.Lend && !l.Effective.IsOn(Answers) && other.IsOn(Answers) {
+		// The model must no longer leave. The new file may belong to another table, so nothing takes its place.
+		stricter = stricter.Merge(Settings{}.Stating(other.Source(Answers), Lend))
 	}
 	return stricter
 }
