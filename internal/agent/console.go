@@ -21,7 +21,8 @@ type console struct {
 	*runner
 	selected *resume.Selection
 	screen   *screen
-	banner   []string // the lines that describe the running node
+	name     string   // of the running node, as printed
+	about    []string // the lines that describe its model
 }
 
 func (h *console) admit(settings.Change) error { return nil }
@@ -48,17 +49,18 @@ func (h *console) await(ctx context.Context) (*change, error) {
 	return h.screen.watch(ctx, h.changes)
 }
 
-// announce prints the running node's name and model, and sets up h.screen for it. After a change, it prints only the
-// lines that differ.
+// announce prints the running node's name and model, and sets up h.screen for it. After a change, it prints each
+// only if it is new.
 func (h *console) announce(context.Context) error {
 	n, config := h.node, h.plan.config
-	banner := h.describeNode()
-	for _, line := range banner {
-		if !slices.Contains(h.banner, line) {
-			h.Terminal.Println(line)
-		}
+	if h.name != n.Name() {
+		h.name = n.Name()
+		h.Terminal.Println(terminal.Clean(h.name) + " runs until you press Ctrl-C.")
 	}
-	h.banner = banner
+	if about := h.describeModel(); !slices.Equal(about, h.about) {
+		h.about = about
+		h.Terminal.Println(strings.Join(about, "\n"))
+	}
 	if config.HiddenTest.Test != nil && !config.Here && h.shown.Load().Unnamed {
 		h.Terminal.Hint("the leaderboard lists you as "+n.Name(), "You can set your name in the web UI")
 	}
@@ -90,13 +92,12 @@ func (h *console) announce(context.Context) error {
 	return nil
 }
 
-func (h *console) describeNode() []string {
+func (h *console) describeModel() []string {
 	card, model := h.node.Card(), h.plan.config.Model
 	if app := h.plan.Settings.Upstream; app != "" && h.plan.Settings.ModelFile+h.plan.Settings.LLM == "" {
 		card.Kind += " at " + curl.Display(app)
 	}
-	lines := []string{terminal.Clean(h.node.Name()) + " runs until you press Ctrl-C."}
-	lines = append(lines, describe.About(card, model, h.plan.leftOut())...)
+	lines := describe.About(card, model, h.plan.leftOut())
 	if server, ok := model.(ml.Detector); ok && server.Reads() != "" {
 		lines = append(lines, "It reads "+plain.Line(server.Reads())+".")
 	}

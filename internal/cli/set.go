@@ -70,8 +70,8 @@ func set(ctx context.Context, c *api.Client, before api.Setup, typed settings.Se
 		}
 		now, err = setWithProgress(ctx, c, typed, true)
 	}
-	for _, about := range now.About {
-		if !slices.Contains(before.About, about) {
+	if !slices.Equal(before.About, now.About) { // all of it, since an unchanged line may put the new score in doubt
+		for _, about := range now.About {
 			say("%s", terminal.Lines(about))
 		}
 	}
