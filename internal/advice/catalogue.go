@@ -77,7 +77,7 @@ var (
 	ChooseTestFile   = Advice{Code: "choose_test_file", Text: "Pass a test set with --test FILE"}
 	ChooseTestFolder = Advice{Code: "choose_test_folder", Text: "Pass test images with --test FOLDER"}
 	RemoveTest       = Advice{Code: "remove_test", Text: "Omit --test, and Caucus holds out a test set itself"}
-	HandOutOrHere    = Advice{Code: "hand_out_or_here", Text: "Add --hand-out=false or --here=false"}
+	HandOutOrHere    = Advice{Code: "hand_out_or_here", Text: "Start it with --hand-out=false or --here=false"}
 	NameHandOut      = Advice{Code: "name_hand_out", Text: "Name its file, even if only the target changes: caucus serve credit.csv --label Status --hand-out"}
 	ConfirmHandOut   = Advice{Code: "confirm_hand_out", Text: "To agree, add --hand-out. To stop handing out, add --hand-out=false"}
 )

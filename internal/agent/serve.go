@@ -117,6 +117,7 @@ func (h *Host) showWhatLeaves(config node.Config) {
 		}
 		h.Terminal.Say("Note: your teammates get a copy of your %s. They may keep it, whatever you do later. %s", what, advice.StopLending)
 		h.Terminal.Say("%s", config.LentFileDisclosure())
+		firstTime(config.Folder, "lending-told") // whoever stops lending needs no hint to begin
 	case couldLend && cluster.HasMembers(config.Folder) && firstTime(config.Folder, "lending-told"):
 		h.Terminal.Show(note.Hint("while your node is offline, it votes only if you lend its model").WithFix(advice.Lend))
 	}

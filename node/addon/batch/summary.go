@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"caucus/internal/advice"
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/note"
@@ -125,11 +126,26 @@ func (s *summary) show() {
 		const text = "the self weight changes %s of these %s predictions, which suits rows like your own"
 		s.Show(note.Hint(text, thousands(s.differ), thousands(s.asked)).WithFix(advice.ForAnyone))
 	}
+	s.showSilent()
+}
+
+// showSilent says who did not vote on which rows. Members with the same count and reason share a line.
+func (s *summary) showSilent() {
+	var causes []string
+	names := map[string][]string{}
 	for _, name := range s.members {
-		if n := s.silent[name]; n > 0 {
-			reason := cmp.Or(s.reasons[name], "it abstained or was offline. To see why, predict one such row alone")
-			s.Say("%s did not vote on %s: %s", name, ml.CountRows(n), reason)
+		if s.silent[name] == 0 {
+			continue
 		}
+		reason := cmp.Or(s.reasons[name], "abstained or offline. To see why, predict one such row alone")
+		cause := ml.CountRows(s.silent[name]) + ": " + reason
+		if names[cause] == nil {
+			causes = append(causes, cause)
+		}
+		names[cause] = append(names[cause], name)
+	}
+	for _, cause := range causes {
+		s.Say("%s did not vote on %s", phrase.NamesAnd(names[cause]), cause)
 	}
 }
 

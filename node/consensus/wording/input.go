@@ -64,8 +64,8 @@ func inputNotes(view *team.View, asked input.Rows) note.List {
 	return notes[:min(len(notes), MaxNotes)]
 }
 
-// unusedNotes names the columns that no model receives. They are a warning only in a single row that lacks a
-// feature, where one of them may be its typo. For a batch, missingFeatures says that.
+// unusedNotes names the columns that no model receives. They are a warning only beside a missing feature, since one of
+// them may be that feature under another name.
 func unusedNotes(view *team.View, asked input.Rows, unused []string) (notes note.List) {
 	if text := asked.NumberingHint(view.Self.Card.Card, unused); text != "" {
 		return note.Warnings(text).Public()
@@ -87,7 +87,9 @@ func unusedNotes(view *team.View, asked input.Rows, unused []string) (notes note
 	}
 	if others != nil {
 		n := note.UnusedColumns.With("columns", others)
-		if !mayBeMisspelt {
+		absent := lackOf(view, view.Self, asked).features
+		mayBeRenamed := absent != nil && typoOf(view, asked, absent) == "" // missingFeatures names a typo
+		if !mayBeMisspelt && !mayBeRenamed {
 			n = n.AsHint()
 		}
 		notes = append(notes, n)

@@ -18,6 +18,7 @@ type lack struct {
 	*team.Member
 	features []string
 	isKey    bool // its model is much worse without them
+	isEmpty  bool // one of them is a column of the rows, but most have no value in it
 }
 
 // lackOf finds the columns that a batch does not have. A single row lacks none: its user left them out on purpose.
@@ -37,6 +38,7 @@ func (l *lack) addKey(feature string) {
 	l.isKey = true
 	if !slices.Contains(l.features, feature) && !slices.Contains(l.features, feature+input.AsNumber) {
 		l.features = append(l.features, feature)
+		l.isEmpty = true
 	}
 }
 
@@ -74,7 +76,8 @@ func lackNotes(view *team.View, asked input.Rows, lacks []lack) (notes note.List
 			}
 		}
 		typo := typoOf(view, asked, first.features)
-		n := note.MissingFeatures.With("features", first.features, "members", names, "key", first.isKey, "typo", typo)
+		n := note.MissingFeatures.With("features", first.features, "members", names, "key", first.isKey,
+			"empty", first.isEmpty, "typo", typo)
 		if typo == "" {
 			n.Fix = fixFor(view, asked, first.Member)
 		}
