@@ -110,6 +110,18 @@ func TestCheckFlagSavesLowConfidenceRows(t *testing.T) {
 	}
 }
 
+func TestMembersThatMissAsManyRowsShareALine(t *testing.T) {
+	caucus := playNode(t, "", func(api.Table) any {
+		const rows = "1,y,1,y,y,y,\n2,y,1,y,,,\n"
+		return api.ScoredTable{Header: "x,prediction,agreement,a,b,c,d\n", Rows: rows, Members: strings.Split("abcd", "")}
+	})
+	putFile(t, "new.csv", "x\n1\n2\n")
+	out := caucus(0, "consensus new.csv --save out.csv")
+	if !strings.Contains(out, "\nb and c did not vote on 1 row:") || !strings.Contains(out, "\nd did not vote on 2 rows:") {
+		t.Error(out)
+	}
+}
+
 func TestAllZeroSampleSubmissionHonoursProbabilitiesFlag(t *testing.T) {
 	caucus := playNode(t, "", sayYes)
 	putFile(t, "new.csv", "id,x\n7,1\n")
