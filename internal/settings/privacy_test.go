@@ -87,8 +87,8 @@ func TestInterruptedStartKeepsOnlyWhatSharesLess(t *testing.T) {
 	for _, c := range []struct{ first, interrupted, want string }{
 		{"--lend", "--lend=false", "lend=false"},
 		{"--hand-out", "--hand-out=false", "hand-out=false"},
-		{"--test t.csv", "--test=", "test="},
-		{"--id case", "--id=", "id="},
+		{"--test t.csv", "--test=", "test=t.csv"},
+		{"--id case", "--id=", "id=case"},
 		{"--tunnel ngrok", "--tunnel=", "tunnel="},
 		{"--allow-guessing", "--allow-guessing=false", "allow-guessing=false"},
 		{"--allow-origin *", "--allow-origin=", "allow-origin="},

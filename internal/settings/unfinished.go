@@ -44,14 +44,22 @@ func writeUnfinished(folder *state.Folder, stricter Settings) {
 // stopped sharing.
 func (l *Last) restrictedBy(other Settings) Settings {
 	other.Drop = withoutTarget(other.Drop, l.Task.Target)
-	isEnded := func(k Key) bool {
-		isSharing := k.Is(sharing) || k == AllowGuessing || k == AllowOrigin
-		return isSharing && l.Effective.IsOn(k) && !other.IsOn(k)
-	}
+	isEnded := func(k Key) bool { return onlyShares(k) && l.Effective.IsOn(k) && !other.IsOn(k) }
 	stricter := l.Effective.tighteningBy(other).Merge(other.Where(isEnded))
 	if l.Effective.Lend && !l.Effective.IsOn(Answers) && other.IsOn(Answers) {
 		// The model must no longer leave. The new file may belong to another table, so nothing takes its place.
 		stricter = stricter.Merge(Settings{}.Stating(other.Source(Answers), Lend))
 	}
 	return stricter
+}
+
+// onlyShares reports whether switching a setting off can never let more leave.
+func onlyShares(k Key) bool {
+	switch k {
+	case Test, ID: // a test withholds its rows, and models trained on them. An id column is no feature
+		return false
+	case AllowGuessing, AllowOrigin:
+		return true
+	}
+	return k.Is(sharing)
 }

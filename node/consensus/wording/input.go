@@ -88,7 +88,7 @@ func unusedNotes(view *team.View, asked input.Rows, unused []string) (notes note
 	if others != nil {
 		n := note.UnusedColumns.With("columns", others)
 		absent := lackOf(view, view.Self, asked).features
-		mayBeRenamed := absent != nil && typoOf(view, asked, absent) == "" // missingFeatures names a typo
+		mayBeRenamed := len(absent) > 0 && typoOf(view, asked, absent) == "" // missingFeatures names a typo
 		if !mayBeMisspelt && !mayBeRenamed {
 			n = n.AsHint()
 		}
