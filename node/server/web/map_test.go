@@ -110,7 +110,7 @@ func TestMapShowsPredictionAtPointerOrKeyboardCursor(t *testing.T) {
 	p.see("#map-say .tip", "species: setosa")
 	p.see("#decided", "virginica")
 
-	p.do(chromedp.SendKeys(chromedp.CSS("#map-say"), strings.Repeat(kb.ArrowUp+kb.ArrowRight, 12)))
+	p.typeInto("#map-say", strings.Repeat(kb.ArrowUp+kb.ArrowRight, 12))
 	p.see("#map-said", "species: versicolor")
 	p.do(chromedp.KeyEvent(kb.Enter))
 	p.see("#decided", "versicolor")

@@ -123,7 +123,14 @@ func (p *page) click(element string) { p.t.Helper(); p.do(chromedp.Click(chromed
 
 func (p *page) enter(field, value string) {
 	p.t.Helper()
-	p.do(chromedp.Clear(chromedp.CSS(field)), chromedp.SendKeys(chromedp.CSS(field), value))
+	p.do(chromedp.Clear(chromedp.CSS(field)))
+	p.typeInto(field, value)
+}
+
+// typeInto focuses an element, and presses keys. chromedp.SendKeys would read its attributes without their lock.
+func (p *page) typeInto(element, keys string) {
+	p.t.Helper()
+	p.do(chromedp.Focus(chromedp.CSS(element), chromedp.NodeVisible), chromedp.KeyEvent(keys))
 }
 
 // choose gives a file to a field.
