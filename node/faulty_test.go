@@ -120,7 +120,8 @@ func TestLabelledRowsRefuteTheOwnTableInATeamOfTwo(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana := runAll(t, t.TempDir(), swappedClinic(t, "ana", 200), clinic(t, "bo", 200))[0]
 		settledWeights(t, ana)
-		if notes := fmt.Sprint(reply(t, ana, illPatient).Notes); !strings.Contains(notes, "bo is muted") {
+		if notes := fmt.Sprint(reply(t, ana, illPatient).Notes); !strings.Contains(notes, "bo predicts 1 where your rows have 0") ||
+			!strings.Contains(notes, "It is muted") {
 			t.Errorf("without labelled rows: %s", notes)
 		}
 		teach(t, ana, patients(30, 9, "0", "1"))

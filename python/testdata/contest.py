@@ -167,7 +167,10 @@ class Contest(unittest.TestCase):
                 for _ in range(2):
                     team.predict(pandas.DataFrame({"Pclass": [1] * 1500, "Cabin": "C85"}))
             self.assertEqual(text(said).count("needs Fare, which is missing"), 1, text(said))
-            self.assertNotIn("Cabin", text(said))  # an unused column is only a hint
+            self.assertEqual(text(said).count("Cabin"), 1, text(said))  # it may be Fare under another name
+            with warned() as said:
+                team.predict(pandas.DataFrame({"Pclass": [1] * 1500, "Fare": 30.0, "Cabin": "C85"}))
+            self.assertNotIn("Cabin", text(said))  # if no feature is missing, an unused column is only a hint
 
     def test_who_is_blind_is_named(self) -> None:
         link = None
