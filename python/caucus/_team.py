@@ -39,7 +39,7 @@ class Team:
     live = False
     quorum: int | None = None
     _settings = SETTINGS
-    _passed: frozenset[str] = frozenset()  # see _setting
+    _passed: tuple[str, ...] = ()  # see _setting. MLflow would refuse to save a frozenset
 
     def __init__(
         self,
@@ -61,7 +61,7 @@ class Team:
         """Set one of LATER_SETTINGS. None keeps what a subclass has under that name."""
         if value is not None:
             setattr(self, name, value)
-            self._passed |= {name}
+            self._passed += (name,)
         elif getattr(type(self), name) is None:
             vars(self).setdefault(name, None)
 
@@ -236,7 +236,7 @@ class Team:
             raise ValueError(f"invalid parameter {name}: use {', '.join(self.get_params())}")
         vars(self).update(params)
         if passed := (params.keys() & LATER_SETTINGS.keys()) - self._subclass_parameters():
-            self._passed |= passed
+            self._passed = tuple(sorted(passed.union(self._passed)))
         return self
 
     def __sklearn_is_fitted__(self) -> bool:

@@ -55,6 +55,12 @@ def test_own_quorum_and_threshold_are_kept_and_not_used(node: Any, make: Any) ->
         assert each.score(ROWS, CLASSES) == 1
 
 
+def test_the_state_needs_no_more_trusted_types_in_mlflow(node: Any) -> None:
+    team = caucus.Classifier(node, quorum=1).set_params(threshold="balanced")
+    kinds = {type(value) for value in vars(team).values() if value is not node}
+    assert kinds <= {type(None), bool, int, float, str, list, tuple, dict}
+
+
 def test_a_search_may_set_the_parameters_of_a_subclass(node: Any) -> None:
     team = clone(SetsFirst(node).set_params(quorum=0.7))
     assert team.quorum == 0.7
