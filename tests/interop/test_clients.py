@@ -32,6 +32,9 @@ CHECKS = "not_a_server_error,status_code_conformance,content_type_conformance,re
 # These could make the node call another address, end its membership, or change the password of this test.
 EXCLUDED = ["PATCH /settings", "GET /doctor", "POST /leave", "POST /credentials/rotate"]
 
+# These end the node, so each task tries one of them, and does that last.
+STOPS = {"classification": "POST /stop", "regression with a hidden test": "POST /stop/only"}
+
 CONFIG = """
 [[operations]]
 include-path-regex = "^/consensus"
@@ -88,7 +91,7 @@ def test_typescript_client(node: Callable[..., Node], tmp_path: Path) -> None:
     assert got == {"counted": 1, "voters": ["ana"], "members": ["ana"], "refused": 401}
 
 
-@pytest.mark.parametrize("task", ["classification", "regression with a hidden test"])
+@pytest.mark.parametrize("task", STOPS)
 def test_schemathesis(venv: Callable[..., Path], node: Callable[..., Node], tmp_path: Path, task: str) -> None:
     flags: list[object] = ["--model", "tree", "--name", "ana"]
     if task != "classification":
@@ -103,7 +106,7 @@ def test_schemathesis(venv: Callable[..., Path], node: Callable[..., Node], tmp_
         "--phases", "examples,fuzzing", "--seed", "1", "--max-examples", "20", "--generation-database", "none",
         "--suppress-health-check", "all", "--request-timeout", str(TIMEOUT), "--max-redirects", "0",
     ]
-    others = [f"--exclude-name={name}" for name in [*EXCLUDED, "POST /stop"]]
-    for selection in others, ["--include-name=POST /stop"]:
+    others = [f"--exclude-name={name}" for name in [*EXCLUDED, *STOPS.values()]]
+    for selection in others, [f"--include-name={STOPS[task]}"]:
         subprocess.run([*command, *selection], cwd=tmp_path, check=True, timeout=2 * TIMEOUT)
     assert server.process.wait(TIMEOUT) == 0
