@@ -61,9 +61,21 @@ func MatchByID(quoted, column string) Advice {
 	return Advice{Code: "match_by_id", Text: "To match rows by id, each member sets --id " + quoted, Setting: "id", Value: column}
 }
 
+// Advice about teammates that are not scored on this node's rows.
+var (
+	SendRows = Advice{
+		Code:    "send_rows",
+		Text:    "To score them, let them see the features of your rows: caucus set --send-rows",
+		Setting: "send-rows",
+		Value:   "true",
+	}
+	AskToLend = Advice{Code: "ask_to_lend", Text: "To score them on your rows, ask them to lend their models"}
+)
+
 // Advice about lending, and about the model files of teammates.
 var (
 	Lend            = Advice{Code: "lend", Text: "To lend, add --lend"}
+	StopSending     = Advice{Code: "stop_sending", Text: "To stop sending: --send-rows=false"}
 	StopLending     = Advice{Code: "stop_lending", Text: "To stop lending: --lend=false"}
 	ChooseLendable  = Advice{Code: "choose_lendable", Text: "Use --model randforest, or lend predictions instead with --answers FILE"}
 	ChooseSmaller   = Advice{Code: "choose_smaller", Text: "For a smaller model, restart with --model boost"}

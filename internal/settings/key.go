@@ -27,6 +27,7 @@ const (
 	LLM           Key = "llm"
 	Groups        Key = "groups"
 	Lend          Key = "lend"
+	SendRows      Key = "send-rows"
 	Answers       Key = "answers"
 	ID            Key = "id"
 	AllowGuessing Key = "allow-guessing"

@@ -20,6 +20,8 @@ const (
 	SentTestRows  = "rows of your test"
 	SentBoards    = "boards"
 	SentAnswers   = "answers of questions"
+	SentSample    = "training rows" // their features, with --send-rows
+	SentGains     = "reports of your scores"
 )
 
 // Sheet is the reply of GET /privacy: which data a node shares with whom, and how much it has sent so far.

@@ -28,12 +28,14 @@ type Evaluation struct {
 
 	Findings []EvaluationFinding `json:"findings,omitempty" description:"the verdict and notes in machine-readable form (since 0.6.0)"`
 
-	Advice []advice.Advice `json:"advice,omitempty" description:"the advice in verdict, for clients that word it themselves (since 0.11.0)"`
+	Advice []advice.Advice `json:"advice,omitempty" description:"the advice in verdict, and that on the unasked members, for clients that word it themselves (since 0.11.0)"`
 
 	ConfusionAnyone [][]int `json:"confusion_anyone,omitempty" description:"the confusion matrix without self weight, if it differs (since 0.7.0)"`
 
 	Unasked []string `json:"unasked,omitempty" description:"online members without a score, because this node has not sent them its rows"`
 	File    string   `json:"file,omitempty" description:"the file with the rows that the unasked members did not get, if any"`
+
+	Gains []Gain `json:"gains,omitempty" description:"what each member reports about its own rows, sorted by name; absent if nobody reports, and for a file (since 0.11.0)"`
 
 	Board *Board `json:"board,omitempty" description:"the leaderboard of this node's or a teammate's hidden test (since 0.6.0)"`
 
@@ -42,11 +44,24 @@ type Evaluation struct {
 	Cells *Cells `json:"cells,omitempty" description:"the leaderboard as a table of text, ready to show (since 0.7.0)"`
 }
 
+// A Gain is a member's own report on whether the ensemble beats its model on its rows. Nobody verifies it.
+type Gain struct {
+	Name     string  `json:"name" description:"name of the member"`
+	Verdict  string  `json:"verdict,omitempty" enum:"better,worse,unknown" description:"as in worth; absent, like the figures, if the member does not report"`
+	Rows     int     `json:"rows,omitempty" description:"number of rows behind the two scores"`
+	Alone    float64 `json:"alone" description:"accuracy of the member's model from 0 to 1, or its MAE, rounded to two digits"`
+	Together float64 `json:"together" description:"the same score for the ensemble at that member's node"`
+	Number   bool    `json:"number,omitempty" description:"regression: the two scores are MAE"`
+	Offline  bool    `json:"offline,omitempty" description:"the member has not answered; its figures, if any, are those that it last reported"`
+}
+
 // Cells is the leaderboard as plain text. The terminal, the web UI and Python only choose columns and lay them out.
 type Cells struct {
 	Columns []CellColumn `json:"columns" description:"the columns in order; the first has the main score, accuracy or MAE"`
 	Lines   []CellLine   `json:"lines" description:"the rows in order"`
 	Remarks []string     `json:"remarks,omitempty" description:"sentences about members, to show below the table"`
+
+	Gains [][]string `json:"gains,omitempty" description:"a second table: the headings, and then one row for each of gains (since 0.11.0)"`
 }
 
 // A CellColumn is a column of the leaderboard. The first one has the main score: the accuracy or the mean error.

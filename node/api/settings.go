@@ -39,6 +39,8 @@ type Settings struct {
 	LabelsFrom *[]string `json:"labels-from,omitempty" description:"the members whose labelled rows count for the weights (since 0.10.0)"`
 	Weights    *[]string `json:"weights,omitempty" description:"all fixed vote weights, as NAME=WEIGHT; empty means learned ones (since 0.10.0)"`
 	Trust      *[]string `json:"trust,omitempty" description:"all trusted members (since 0.10.0)"`
+
+	SendRows *bool `json:"send-rows,omitempty" description:"let teammates' models predict the features of up to 1,000 training rows (since 0.11.0)"`
 }
 
 // Setup is the reply of GET and PATCH /settings. If nothing can be changed, it has only Fixed.

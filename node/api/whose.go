@@ -1,5 +1,7 @@
 package api
 
+import "caucus/internal/advice"
+
 // Values of Options.For, which says whose data a row is like. If it is empty, this node's own vote gets an extra weight that
 // grows with the row's similarity to this node's training rows.
 const (
@@ -34,9 +36,11 @@ type Worth struct {
 	State      string  `json:"state" enum:"measuring,measured,not measured" description:"whether the comparison is done; if it is not possible, text says why"`
 	Verdict    string  `json:"verdict,omitempty" enum:"better,worse,unknown" description:"the ensemble without self weight against this node's model; unknown: no difference at 95% confidence"`
 	Choice     string  `json:"choice,omitempty" description:"a hint at for=anyone; absent if that hardly matters, or the node has the setting for"`
-	Advice     string  `json:"advice,omitempty" description:"a hint to ask teammates to lend their models"`
+	Advice     string  `json:"advice,omitempty" description:"the end of text if teammates were not scored on real rows: why that matters, and what to do"`
 	Text       string  `json:"text" description:"the whole result as sentences"`
 	SelfWeight float64 `json:"own_part" description:"self weight: the share of a prediction reserved for this node's vote, from 0 to 1"`
+
+	Fix *advice.Advice `json:"fix,omitempty" description:"the last sentence of advice, for clients that word it themselves (since 0.11.0)"`
 
 	// The scores are set only if the team was evaluated on enough real rows. They are not set if this node sent only the
 	// centroids of its rows, to keep the rows private.

@@ -94,6 +94,10 @@ func RareLabels(t *dataset.Dataset, minRows int) string {
 	return fmt.Sprintf("Others see all class names, including those with fewer than %d rows: %s", minRows, strings.Join(rare, ", "))
 }
 
+// SampleDisclosure tells the user what follows from --send-rows.
+const SampleDisclosure = "Present and later members see the features of up to 1,000 of your rows, and your scores " +
+	"alone and together. No target is sent, but they can often infer it by asking your model."
+
 // LentModelDisclosure tells the user what a copy of their model reveals to teammates, beyond the published model card.
 func LentModelDisclosure(whole ml.Card, unlisted []string, minRows int) string {
 	hidden := fmt.Sprintf("the text categories that occur in fewer than %d %s", max(minRows, ml.MinRows), unitsOf(whole))

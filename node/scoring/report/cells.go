@@ -43,7 +43,7 @@ func AddCells(e *api.Evaluation) { addCells(e, 0) }
 
 // addCells is AddCells, but withholds the accuracy of each line that has fewer than minErrors wrong predictions.
 func addCells(e *api.Evaluation, minErrors int) {
-	cells := &api.Cells{Remarks: remarks(*e)}
+	cells := &api.Cells{Remarks: remarks(*e), Gains: gainCells(e.Gains)}
 	var scores []api.Score // the score behind each line
 	add := func(kind, name string, s api.Score, optional bool) {
 		text := formatScore(s, e.Joint)
@@ -91,7 +91,9 @@ func addCells(e *api.Evaluation, minErrors int) {
 
 // withLabels returns a copy of cells in which every column and line has a label. Nodes before 0.8.0 send none.
 func withLabels(cells *api.Cells) *api.Cells {
-	labelled := &api.Cells{Columns: slices.Clone(cells.Columns), Lines: slices.Clone(cells.Lines), Remarks: cells.Remarks}
+	labelled := new(*cells)
+	labelled.Columns = slices.Clone(cells.Columns)
+	labelled.Lines = slices.Clone(cells.Lines)
 	for i, c := range labelled.Columns {
 		labelled.Columns[i].Label = cmp.Or(c.Label, columnLabels[c.Title], c.Title)
 	}
