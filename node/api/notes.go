@@ -61,7 +61,8 @@ func (n *Noted) AddNotes(notes ...note.Note) {
 // NewFindings returns notes as the findings of an Evaluation.
 func NewFindings(notes ...note.Note) (findings []EvaluationFinding) {
 	for _, n := range notes {
-		findings = append(findings, EvaluationFinding{Code: n.Code, Values: n.Values, Text: n.String()})
+		finding := EvaluationFinding{Code: n.Code, Values: n.Values, Text: n.String(), Severity: severities[n.Severity]}
+		findings = append(findings, finding)
 	}
 	return findings
 }

@@ -96,6 +96,8 @@ type EvaluationFinding struct {
 	Code   string         `json:"code" description:"stable identifier, such as best_member, team_is_best or leak"`
 	Values map[string]any `json:"values,omitempty" description:"the names and numbers in the text; a finding about a member has its name under member"`
 	Text   string         `json:"text" description:"the finding as a sentence; its wording may change"`
+
+	Severity string `json:"severity,omitempty" enum:"warning,hint" description:"as in note_details (since 0.11.0)"`
 }
 
 // Score holds the metrics of a member, an ensemble or a baseline.

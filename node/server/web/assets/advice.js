@@ -11,6 +11,7 @@ const reading = "“Import options”";
 const handOut = "“Hand out my table”";
 const here = "“Predict locally”";
 const lend = "“Lend my model”";
+const sendRows = "“Send my rows”";
 
 /**
  * The sentence for each code. advice_test.go checks that none is missing, and that each quoted control exists.
@@ -45,6 +46,10 @@ export const sentences = {
   match_by_id: () => "",
   read_probabilities: () => "",
 
+  send_rows: () => `To score them, turn on ${sendRows} under “Privacy”.`,
+  ask_to_lend: () => "To score your teammates on your rows, ask them to lend their models.",
+  stop_sending: () => "You can stop sending under “Privacy”.",
+
   lend: () => `To lend, turn on ${lend} under “Privacy”.`,
   stop_lending: () => "You can stop lending under “Privacy”.",
   choose_lendable: () => "Choose another algorithm, such as randforest.",
@@ -69,7 +74,7 @@ export const sentences = {
 };
 
 const hintedFlags = "admin answers as data drop for groups hand-out here ignore join label lend members-only model name " +
-  "new-contest params person probabilities sheet test threshold trust tunnel weights with";
+  "new-contest params person probabilities send-rows sheet test threshold trust tunnel weights with";
 
 /** flagHint matches a flag in parentheses. It names the flags, since a class may be called "negative (--ve)". */
 const flagHint = new RegExp(` \\(--(?:${hintedFlags.replaceAll(" ", "|")})\\b[^()]{0,500}\\)`, "g");

@@ -39,7 +39,7 @@ export function makeAxis(column, now) {
   return {
     at: (share) => Math.min(Math.max(tidy(column, low + (high - low) * share), low), high),
     place,
-    ticks: round(low, high).map((value) => ({ text: short(value), place: place(value) })),
+    ticks: roundTicks(low, high).map((value) => ({ text: short(value), place: place(value) })),
   };
 }
 
@@ -48,8 +48,8 @@ const thousands = new Intl.NumberFormat("en", { notation: "compact", maximumSign
 /** short writes 250000 as 250K, so that the ticks have room. Years stay as they are. */
 const short = (x) => (Math.abs(x) < 10_000 ? number(x) : thousands.format(x));
 
-/** round returns about five round numbers from low to high. */
-function round(low, high) {
+/** roundTicks returns about five round numbers from low to high. */
+export function roundTicks(low, high) {
   const power = 10 ** Math.floor(Math.log10((high - low) / 5));
   const step = power * [1, 2, 5, 10].find((m) => m * power >= (high - low) / 6);
   const all = [];

@@ -3,6 +3,7 @@ import { call } from "./api.js";
 import { bar, byId, el, fill, labels, percent, prose, sentence, swatch, tag, timeOrDay } from "./dom.js";
 import { hintsIn, notesOf } from "./notes.js";
 import { askNumber, grouped } from "./number.js";
+import { showWorth } from "./worth.js";
 
 const shownRounds = 10;
 const shownValues = 6; // of a question
@@ -74,19 +75,6 @@ function askLabel(give) {
     event.preventDefault();
     if (await give(list.value)) button.textContent = "Saved";
   } }, list, button);
-}
-
-/** @type {Record<string, string>} by the node's verdict, or by its state until it has one */
-const worthAnswers = { better: "Yes.", worse: "No.", unknown: "Not clear.", measuring: "Not measured yet.", "not measured": "Not measured." };
-
-/**
- * showWorth says above the scoreboard whether the team beats this node's model. The node decides that.
- * @param {{state: string, verdict: string, text: string}} worth
- */
-function showWorth({ state, verdict, text }) {
-  fill("worth",
-    el("p", { class: "headline" }, "Does the team beat your model? ", worthAnswers[state === "measured" ? verdict : state]),
-    el("p", null, prose(sentence(text))));
 }
 
 const ownPart = (part) => el("div", { class: "likely" },

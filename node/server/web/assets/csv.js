@@ -34,7 +34,7 @@ export function takeChoices(id, use, discard) {
   field.after(el("p", { class: "private" }, chooser(id, ["", "Choose a folder"], take)[1]), outdated);
   addEventListener("dropped", (event) => {
     const isFolder = event.detail.entries[0]?.isDirectory;
-    if (event.defaultPrevented || !hasPassword() || !field.offsetParent) return;
+    if (event.defaultPrevented || !hasPassword() || field.closest("[role=tabpanel]").hidden) return;
     if (!isFolder && !document.body.classList.contains("of-pictures")) return; // app.js puts a table into the field
     event.preventDefault();
     dropped(event.detail).then(take);

@@ -1,11 +1,17 @@
 // The scoreboard: how good each member is, and all together.
 import { call } from "./api.js";
 import { banner, bar, byId, count, el, fill, line, prose, sentence, table, task, whole } from "./dom.js";
+import { addFootRow, chartTitle, gainsChart } from "./gains.js";
 import { hintsIn, notesOf, warningsIn } from "./notes.js";
 import { term } from "./terms.js";
+import { offerAction } from "./worth.js";
 
-/** @typedef {{kind: string, name: string, label?: string, model?: string, text: Record<string, string>, bar: number[], optional?: boolean}} CellLine */
-/** @typedef {{columns: {title: string, label?: string, optional?: boolean}[], lines: CellLine[]}} Cells */
+/**
+ * @typedef {import("./notes.js").Note} Note
+ * @typedef {{kind: string, name: string, label?: string, model?: string, text: Record<string, string>, bar: number[], optional?: boolean}} CellLine
+ * @typedef {{columns: {title: string, label?: string, optional?: boolean}[], lines: CellLine[], remarks?: string[]}} Cells
+ * @typedef {{text: string, severity: string}} Finding
+ */
 
 /** @type {Record<string, string>} CSS classes by the kind of line */
 const COLOURS = { joint: "accent all", anyone: "accent all", member: "accent", baseline: "grey" };
@@ -21,25 +27,54 @@ export async function showOwnScoreboard() {
   if (!byId("scoreboard").firstChild) fill("scoreboard", el("p", { class: "muted" }, "Evaluating\u2026"));
   try {
     const reply = await call("/evaluate");
-    if (mine === last) fill("scoreboard", scoreboard(reply));
+    if (mine !== last) return;
+    offerAction(reply.advice ?? []);
+    fill("scoreboard", charts(reply, verdictOf(reply))); // the tab's verdict is that of worth.js
   } catch (problem) {
     if (mine === last) fill("scoreboard", el("p", { class: "banner bad", role: "alert" }, sentence(problem.message)));
   }
 }
 
-/** scoreboard draws a reply of /evaluate. */
-export function scoreboard(reply) {
-  const titles = shownTitles(reply.cells);
+/** scoreboard draws a reply of /evaluate for a file. */
+export const scoreboard = (reply) => [
+  reply.verdict && el("p", { class: "headline", role: "status" }, prose(sentence(reply.verdict))),
+  charts(reply, []),
+];
+
+/**
+ * charts draws the leaderboard with its warnings, the members' own reports, and the folded hints.
+ * @param {any} reply of /evaluate
+ * @param {Note[]} moreNotes
+ */
+function charts(reply, moreNotes) {
+  const notes = [...moreNotes, ...remarksOf(reply), ...notesOf(reply)];
+  const hasScores = reply.joint.counted > 0;
   return [
-    reply.verdict && el("p", { class: "headline", role: "status" }, prose(sentence(reply.verdict))),
-    reply.joint.counted > 0 && scores(reply, titles),
-    el("p", { class: "muted small" }, reply.about, reply.joint.counted > 0 && " The line on each bar is its 95% CI."),
-    (reply.cells.remarks ?? []).map((remark) => el("p", { class: "small" }, prose(remark))),
-    reply.unasked && el("p", { class: "small" }, "To send them your rows and evaluate them too, choose your table below."),
-    banner(warningsIn(notesOf(reply))),
-    hintsIn(notesOf(reply)),
+    hasScores && el("div", null, chartTitle("Leaderboard", reply.about), scores(reply, shownTitles(reply.cells))),
+    !hasScores && el("p", { class: "muted" }, reply.about),
+    banner(warningsIn(notes)),
+    reply.gains && gainsChart(reply.gains, reply.cells.gains),
+    hintsIn(notes),
   ];
 }
+
+/**
+ * verdictOf returns the sentences of the leaderboard's verdict.
+ * @param {{verdict: string, findings?: Finding[]}} reply
+ * @returns {Note[]}
+ */
+const verdictOf = ({ verdict, findings = [] }) =>
+  findings.filter(({ text }) => verdict.includes(text)).map(({ text, severity }) => ({ text, isHint: severity === "hint" }));
+
+/**
+ * remarksOf returns the sentences about members. Each ends with the text of a finding, which has its severity.
+ * @param {{cells: Cells, findings?: Finding[]}} reply
+ * @returns {Note[]}
+ */
+const remarksOf = ({ cells, findings = [] }) => (cells.remarks ?? []).map((remark) => ({
+  text: remark,
+  isHint: findings.some(({ text, severity }) => severity === "hint" && remark.endsWith(`: ${text}.`)),
+}));
 
 /**
  * shownTitles chooses the page's columns. The number of rows has no column: it goes beside the name.
@@ -49,23 +84,28 @@ export function scoreboard(reply) {
 const shownTitles = ({ columns }) => columns.filter((c) => c.title === "weight" || (!c.optional && c.title !== "rows")).map((c) => c.title);
 
 /**
- * scores lays out the cells of a reply as a table with bars.
+ * scores lays out the cells of a reply as a table with bars. Members without a score share its last row.
  * @param {{cells: Cells, joint: {counted: number, number?: object}, anyone?: object}} reply
  * @param {string[]} titles
  * @returns {HTMLElement}
  */
 function scores({ cells, joint, anyone }, titles) {
-  const rows = cells.lines.filter(({ optional }) => !optional).map(({ kind, name, label, model, text, bar: [length, low, high] }) => {
+  const lines = cells.lines.filter(({ optional }) => !optional);
+  const unscored = lines.filter(({ kind, text }) => kind === "member" && text[titles[0]] === "-");
+  const rows = lines.filter((one) => !unscored.includes(one)).map(({ kind, name, label, model, text, bar: [length, low, high] }) => {
     const likely = kind === "baseline" ? "" : text.likely, answered = Number(text.rows ?? joint.counted);
-    const figures = titles.map((title) => (title === "likely" ? likely : text[title]) ?? "");
     return [
       el("span", { class: COLOURS[kind] }, whole(`${label ?? name}${anyone && kind === "joint" ? " (for your rows)" : ""}`), model && model !== name && el("small", { class: "muted" }, whole(model)),
         answered !== joint.counted && el("small", { class: "muted" }, answered === 1 ? "1 row" : `${count(answered)} rows`)),
       bar([[length, COLOURS[kind]]], likely ? [line(low, 0.5, high, 0.5)] : []),
-      ...figures.map((figure) => (figure === "-" ? "\u2013" : figure)),
+      ...titles.map((title) => (title === "likely" ? likely : text[title]) ?? ""),
     ];
   });
   const heads = cells.columns.filter(({ title }) => titles.includes(title)).map(({ title, label = title }) =>
     term(label[0].toUpperCase() + label.slice(1)));
-  return el("div", { class: "scores" }, table("Scores", ["Name", joint.number ? "Lower is better" : el("span", { class: "visually-hidden" }, "Chart"), ...heads], rows));
+  const chart = table("Scores", ["Name", joint.number ? "Lower is better. Line: 95% CI" : "Line: 95% CI", ...heads], rows);
+  if (unscored.length > 0) {
+    addFootRow(chart, "not scored", unscored.map(({ name, text }) => [name, el("small", null, ` (weight\u00a0${text.weight})`)]));
+  }
+  return el("div", { class: "scores" }, chart);
 }

@@ -5,7 +5,7 @@ import { capitalised, clearOutcome, showDone, showProblem, showProgress } from "
 
 /**
  * These types are those of node/api/settings.go.
- * @typedef {"lend" | "here" | "members-only" | "hand-out" | "tunnel"} Switch
+ * @typedef {"lend" | "send-rows" | "here" | "members-only" | "hand-out" | "tunnel"} Switch
  * @typedef {Record<"data" | "label" | "as" | "sheet" | "model" | "test" | "join" | "name" | "person" | "for", string>} Texts
  * @typedef {Partial<Texts & Record<Switch, boolean> & {"new-contest": boolean, admin: boolean, groups: number, weights: string[], trust: string[], drop: string[], ignore: string[], with: string[], params: Record<string, string>}>} Settings
  * @typedef {{name: string, about: string, params: {name: string, default: string, about: string}[] | null}} Kind

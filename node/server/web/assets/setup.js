@@ -71,7 +71,7 @@ async function start() {
   const { fixed, values } = await call("/settings");
   document.body.classList.toggle("read-only", Boolean(fixed));
   if (values) {
-    fill("switches", switchesPart(fixed ? ["here", "members-only"] : undefined));
+    fill("switches", switchesPart(fixed ? ["send-rows", "here", "members-only"] : undefined));
     byId("removed").before(weightingPart());
     watchSetup(() => { byId("switches").hidden = false; });
     for (const tab of ["setup-tab", "team-tab", "privacy-tab"]) whenShown(tab, () => refresh().catch(console.error)); // another window may have changed them

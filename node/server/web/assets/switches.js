@@ -11,6 +11,7 @@ import { change, watchSetup } from "./settings.js";
 const titles = {
   "hand-out": "Hand out my table",
   lend: "Lend my model",
+  "send-rows": "Send my rows",
   tunnel: "Open a tunnel to the Internet",
   here: "Predict locally",
   "members-only": "Members only",

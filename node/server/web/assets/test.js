@@ -2,6 +2,7 @@
 import { send, takeChoices } from "./csv.js";
 import { addLabels, bar, byId, count, el, fill, line, percent, rowCount, sentence, table, tag } from "./dom.js";
 import { scoreboard } from "./scoreboard.js";
+import { unfold } from "./steps.js";
 
 let last = 0; // question; an older one is no longer shown
 
@@ -16,7 +17,9 @@ export function makeTestBox(card) {
 
 async function measure(file) {
   const mine = ++last;
+  unfold(byId("tested")); // a file can be dropped anywhere on the tab
   fill("tested", el("p", { class: "muted" }, "Evaluating\u2026"));
+  byId("tested").scrollIntoView({ block: "nearest" });
   try {
     const reply = await send("/evaluate", file, `?${new URLSearchParams({ label: byId("column").value, for: byId("test-for").value })}`);
     if (mine !== last) return;

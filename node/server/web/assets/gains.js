@@ -1,0 +1,109 @@
+// The members' own reports as a dumbbell chart: each one's score alone, and with the ensemble. The chart is a table.
+import { roundTicks } from "./axis.js";
+import { el, groupBy, line, percent, place, svg, table, whole } from "./dom.js";
+import { term } from "./terms.js";
+
+/**
+ * @typedef {{name: string, verdict?: string, alone: number, together: number, number?: boolean, offline?: boolean}} Gain
+ * @typedef {{place: (score: number) => number, ticks: {text: string, place: number}[]}} Scale
+ */
+
+const leastSpan = 0.2; // of the axis, as a share of the highest score, so that a tiny difference looks tiny
+const margin = 0.06; // beside the outermost dots, as a share of the axis
+
+/**
+ * gainsChart draws the gains of a reply of /evaluate.
+ * @param {Gain[]} gains
+ * @param {string[][]} cells the same as text, after a row of headings
+ */
+export function gainsChart(gains, [, ...cells]) {
+  const members = gains.map((gain, i) => ({ gain, texts: cells[i] }));
+  const reporting = members.filter(({ gain }) => gain.verdict);
+  const isNumber = gains.some((gain) => gain.number);
+  const scale = scaleFor(reporting.flatMap(({ gain }) => [gain.alone, gain.together]), isNumber);
+  const title = "Each member on its own rows";
+  const heads = ["Name", axis(scale), dotted("alone", "Alone"), dotted("together", "Together"), "Rows", "Verdict"];
+  const chart = table(title, heads, reporting.map(({ gain, texts: [name, rows, alone, together, remark] }) => [
+    el("span", null, whole(name)),
+    dumbbell(gain, scale),
+    alone,
+    together,
+    rows,
+    el("span", { class: "verdict", "data-verdict": gain.verdict }, remark),
+  ]));
+  const silent = groupBy(members.filter(({ gain }) => !gain.verdict), ({ texts }) => texts.at(-1) ?? "");
+  for (const [remark, same] of silent) addFootRow(chart, remark, same.map(({ gain }) => gain.name));
+  return el("div", { id: "gains" },
+    chartTitle(title, term(isNumber ? "MAE" : "Accuracy"), ", as each member reports it.", isNumber && " Lower is better."),
+    el("div", { class: "scores gains" }, chart));
+}
+
+/**
+ * chartTitle returns the heading of a chart, with a few words beside it.
+ * @param {string} title
+ * @param {...unknown} about
+ */
+export const chartTitle = (title, ...about) =>
+  el("div", { class: "chart-title" }, el("h3", null, title), el("p", { class: "muted small" }, about));
+
+/**
+ * addFootRow lists, at the end of a chart, the members for which it has nothing to draw.
+ * @param {HTMLTableElement} chart
+ * @param {string} reason
+ * @param {unknown[]} members texts or elements
+ */
+export function addFootRow(chart, reason, members) {
+  const items = members.map((member, i) => [i > 0 && ", ", el("bdi", null, member)]);
+  const colspan = chart.rows[0].cells.length - 1;
+  chart.createTFoot().append(el("tr", null, el("th", { scope: "row" }, reason), el("td", { colspan }, items)));
+}
+
+/**
+ * scaleFor returns an axis that has room for some scores. Dots need no zero, unlike bars.
+ * @param {number[]} scores
+ * @param {boolean} isNumber
+ * @returns {Scale}
+ */
+function scaleFor(scores, isNumber) {
+  const highest = Math.max(...scores, 0) || 1;
+  const lowest = Math.min(...scores, highest * (1 - leastSpan));
+  const room = margin * (highest - lowest);
+  const low = lowest - room;
+  const high = highest + room;
+  /** @param {number} score */
+  const placeOf = (score) => (score - low) / (high - low);
+  /** @type {(score: number) => string} */
+  const text = isNumber ? shortNumber.format : percent;
+  const values = roundTicks(Math.max(low, 0), isNumber ? high : Math.min(high, 1));
+  return { place: placeOf, ticks: values.map((value) => ({ text: text(value), place: placeOf(value) })) };
+}
+
+const shortNumber = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
+
+/** @param {Scale} scale */
+const axis = ({ ticks }) => el("span", null,
+  el("span", { class: "visually-hidden" }, "Chart"),
+  el("span", { class: "ticks", "aria-hidden": "true" }, ticks.map((tick) => place(el("span", null, tick.text), tick.place, 0))));
+
+/**
+ * dotted returns a heading that is also the legend of a dot.
+ * @param {string} dot its class
+ * @param {string} text
+ */
+const dotted = (dot, text) => el("span", { class: `key ${dot}` }, text);
+
+/**
+ * @param {Gain} gain
+ * @param {Scale} scale
+ */
+function dumbbell({ alone, together, verdict }, scale) {
+  const from = scale.place(alone);
+  const to = scale.place(together);
+  /** @type {(name: string, x: number, r: number) => SVGElement} */
+  const dot = (name, x, r) => svg("circle", { class: name, cx: `${100 * x}%`, cy: "50%", r });
+  return svg("svg", { class: "dumbbell", "data-verdict": verdict, "aria-hidden": "true" },
+    svg("g", { class: "grid" }, scale.ticks.map((tick) => line(tick.place, 0, tick.place, 1))),
+    line(from, 0.5, to, 0.5),
+    dot("alone", from, 6),
+    dot("together", to, 5));
+}

@@ -1,0 +1,100 @@
+// The top of the tab "Scores": whether the team beats this node's model, and the one thing to do about it.
+import { sentences } from "./advice.js";
+import { count, el, fill, prose, sentence } from "./dom.js";
+import { rounded } from "./number.js";
+import { clearOutcome } from "./outcome.js";
+import { change, watchSetup } from "./settings.js";
+
+/**
+ * @typedef {import("./advice.js").Advice} Advice
+ *
+ * @typedef {object} Worth as in node/api/whose.go
+ * @property {string} state
+ * @property {string} verdict
+ * @property {string} text
+ * @property {string} [advice] the end of text
+ * @property {Advice} [fix] the end of advice
+ * @property {number} [rows]
+ * @property {number} [alone]
+ * @property {number} [together]
+ * @property {boolean} [number]
+ */
+
+/** @type {Record<string, string>} by the node's verdict, or by its state until it has one */
+const answers = { better: "Yes.", worse: "No.", unknown: "Not clear.", measuring: "Not measured yet.", "not measured": "Not measured." };
+
+const sendElsewhere = "To score teammates on your rows, let this node send them. This page cannot change its settings.";
+
+/** @type {import("./settings.js").Setup | undefined} it stays undefined if this page cannot change the node */
+let setup;
+/** @type {Advice | undefined} */
+let advice; // on teammates without a score
+
+watchSetup((now) => {
+  if (setup?.settings["send-rows"] && !now.settings["send-rows"]) clearOutcome("send-rows-outcome");
+  setup = now;
+  showAction();
+});
+
+/**
+ * showWorth says whether the team beats this node's model. The node decides that.
+ * @param {Worth} worth
+ */
+export function showWorth(worth) {
+  const answer = worth.state === "measured" ? worth.verdict : worth.state;
+  const text = reason(worth);
+  fill("worth",
+    el("p", { class: "headline" }, "Does the team beat your model? ",
+      el("strong", { class: "verdict", "data-verdict": answer }, answers[answer])),
+    text && el("p", { class: "muted" }, prose(sentence(text))));
+}
+
+/**
+ * reason returns what the verdict rests on, without the fix. The node's whole text states the verdict again, so it is
+ * used only if it says more: why nothing was measured, or how the ensemble errs.
+ * @param {Worth} worth
+ */
+function reason(worth) {
+  const withoutFix = (text = "") => text.replace(worth.fix?.text ?? "", "").replace(/\s+\.?$/, "");
+  if (worth.state !== "measured" || worth.verdict === "worse") return withoutFix(worth.text);
+  if (!worth.rows) return withoutFix(worth.advice ?? worth.text);
+  return `${figures(worth)} ${withoutFix(worth.advice)}`.trim();
+}
+
+/** @param {Worth} worth */
+function figures({ rows = 0, alone = 0, together = 0, number: isNumber }) {
+  /** @param {number} score */
+  const text = (score) => (isNumber ? rounded(score, score / 10) : `${(100 * score).toFixed(0)}%`);
+  const metric = isNumber ? "MAE" : "accuracy";
+  return `On ${count(rows)} of your own rows: ${metric} ${text(alone)} for your model, ${text(together)} for the ensemble.`;
+}
+
+/**
+ * offerAction shows what the owner can do about teammates without a score, if anything.
+ * @param {Advice[]} listed the advice of GET /evaluate
+ */
+export function offerAction(listed) {
+  advice = listed.find(({ code }) => code === "send_rows" || code === "ask_to_lend");
+  showAction();
+}
+
+function showAction() {
+  if (!advice || (advice.code === "send_rows" && setup?.settings["send-rows"])) {
+    fill("action");
+  } else if (advice.code === "ask_to_lend") {
+    fill("action", el("p", null, sentences.ask_to_lend({})));
+  } else if (!setup) {
+    fill("action", el("p", null, sendElsewhere));
+  } else {
+    fill("action",
+      el("button", { id: "send-rows", class: "primary", "aria-describedby": "send-rows-about", onclick: sendRows },
+        "Score teammates on my rows"),
+      el("p", { id: "send-rows-about" }, setup.switches["send-rows"]));
+  }
+}
+
+function sendRows() {
+  const outcome = "send-rows-outcome";
+  const text = `\u201cSend my rows\u201d is switched on. ${sentences.stop_sending({})}`;
+  change({ "send-rows": true }, outcome, () => ({ outcome, text }));
+}
