@@ -54,7 +54,7 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 	evaluator := scoring.Start(s.Team, c.scoringConfig(heldOut, labelled, test))
 	s.OnRound = append(s.OnRound, evaluator.OnRound)
 	s.OnAwait = append(s.OnAwait, evaluator.SkipDebounce)
-	evaluate.Start(s, evaluator, test, uploadReader)
+	evaluate.Start(s, evaluator, test, uploadReader, c.ReportsGain(c.MinRows))
 
 	n.team.Refresh() // update the team's snapshot (View) with what the add-ons have loaded from disk
 	test.StartMeasuring()
@@ -116,6 +116,7 @@ func (c Config) scoringConfig(heldOut *heldout.Votes, labelled *labels.Store, te
 		For:      c.For,
 		Here:     c.Here,
 		InClass:  test.Offered != nil || test.Taken != nil,
+		Sending:  scoring.Sending{IsOn: c.SendsRows, Withheld: c.withheldFeatures(), Wait: c.HiddenTest.Gate.Wait},
 	}
 	if test.Test != nil {
 		config.Test = test

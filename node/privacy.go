@@ -50,6 +50,16 @@ func (c Config) card() team.Card {
 	return card
 }
 
+// withheldFeatures returns the table's features that identify rows or persons, or are ignored, in any spelling.
+func (c Config) withheldFeatures() []string {
+	if c.Table == nil {
+		return nil
+	}
+	names := append(slices.Clone(c.Withheld), c.Table.PersonsFrom())
+	names = slices.DeleteFunc(names, func(name string) bool { return name == "" })
+	return privacy.DroppedFeatures(slices.Concat(c.Table.Columns, c.Table.Constant), names, nil)
+}
+
 func (c Config) lendsModel() bool { return c.LentFile != nil && !lentpredictions.Is(c.LentFile) }
 
 func (c Config) unlistedCategories() []string {
@@ -91,6 +101,7 @@ func (c Config) PrivacyFacts() privacy.Facts {
 		Nearby: c.Nearby, Public: cmp.Or(c.PublicURL, c.Tunnel),
 		Least: c.MinRows, Drop: c.Drop, Again: c.restartCommand, Version: c.Version, Unlisted: c.unlistedCategories(),
 	}
+	f.Withheld = c.withheldFeatures()
 	f.InNotebook = c.Setup.Fixed != "" && c.Setup.Command != nil // a container's node has no "caucus set" at all
 
 	if c.File != "" && c.HiddenTest.Taken == nil && c.HiddenTest.Offered == nil { // a handed-out table's file name is just a hash

@@ -42,6 +42,12 @@ type remoteError string
 
 func (e remoteError) Error() string { return string(e) }
 
+// IsFromPeer reports whether a request has reached its peer, which answered with err.
+func IsFromPeer(err error) bool {
+	_, isRemote := errors.AsType[remoteError](err)
+	return isRemote
+}
+
 // Ask sends a question to a node and waits for the answer. It opens a session if there is none.
 func (m *Manager) Ask(ctx context.Context, peer identity.ID, topic string, body []byte) (reply []byte, err error) {
 	if len(body) > maxBody-100 {
@@ -63,7 +69,7 @@ func (m *Manager) Ask(ctx context.Context, peer identity.ID, topic string, body 
 		default:
 			reply, err = s.rpc.ask(ctx, topic, body)
 		}
-		if _, isRemote := errors.AsType[remoteError](err); err == nil || isRemote || ctx.Err() != nil {
+		if err == nil || IsFromPeer(err) || ctx.Err() != nil {
 			break
 		}
 	}

@@ -144,7 +144,7 @@ func (d *draft) groups(minRows int) (set *centroids.Set) {
 // fewCentroidsNote warns if a table of many rows has so few persons that its centroids say little about teammates.
 func (d *draft) fewCentroidsNote(minRows int) []string {
 	const enough = 10
-	if minRows <= 0 || d.lacksPersons || d.Table == nil || d.Table.Persons == nil {
+	if minRows <= 0 || d.lacksPersons || d.SendsRows || d.Table == nil || d.Table.Persons == nil {
 		return nil
 	}
 	count := len(cmp.Or(d.groups(minRows), &centroids.Set{}).Rows)

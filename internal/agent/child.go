@@ -152,7 +152,8 @@ const changeInNotebook = "This node was started by a notebook or a script. Chang
 
 // admit refuses a change that needs the notebook's model or data.
 func (n *notebook) admit(c settings.Change) error {
-	refused := c.Typed.Without(settings.KeysWith(settings.Restriction, settings.Weighting)...).Without(settings.Name)
+	refused := c.Typed.Without(settings.KeysWith(settings.Restriction, settings.Weighting)...)
+	refused = refused.Without(settings.Name, settings.SendRows)
 	if n.parent.lends() || !refused.Lend {
 		refused = refused.Without(settings.Lend)
 	}

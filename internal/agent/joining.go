@@ -35,7 +35,8 @@ func (h *runner) hasSettingsForNewTeam(d resume.Decision) bool {
 	isIncidental := func(k settings.Key) bool {
 		isAddress := k == settings.Listen || k == settings.Nearby || k == settings.PublicURL
 		endsLending := k == settings.Lend && !d.Settings.Lend // the old team must hear that
-		return isAddress || endsLending || k.Is(settings.Weighting)
+		endsSending := k == settings.SendRows && !d.Settings.SendRows
+		return isAddress || endsLending || endsSending || k.Is(settings.Weighting)
 	}
 	changed := before.Differences(d.Stored.Effective, slices.DeleteFunc(settings.All(), isIncidental)...)
 	return h.isChild || before.Config != "" || len(changed) > 0

@@ -21,12 +21,15 @@ func (h *Host) addExportPolicy(ctx context.Context, d *draft, wanted spec, past 
 	return err
 }
 
-// applyExportPolicy makes the copy that the settings ask for (d.LentFile), and the row ids that go with it. Every copy
-// of the user's model is made here, for the terminal, the web UI and notebooks alike. If d.Policy refuses it, d.NotLent
-// says why.
+// applyExportPolicy makes the copy that the settings ask for (d.LentFile), and the row ids that go with it, and
+// decides whether rows may be sent. Every copy of the user's model is made here, for the terminal, the web UI and
+// notebooks alike. If d.Policy refuses it, d.NotLent says why.
 func (h *Host) applyExportPolicy(ctx context.Context, d *draft, wanted spec) error {
 	d.MinRows = wanted.Groups
 	if err := h.addRowIDs(d, wanted); err != nil {
+		return err
+	}
+	if err := h.applySendRows(ctx, d, wanted); err != nil {
 		return err
 	}
 	if err := h.makeCopy(ctx, d, wanted); err != nil || d.LentFile == nil {

@@ -20,7 +20,7 @@ func onlyReweights(c settings.Change) bool {
 // suffices reports whether the running plan has all the data that a change needs.
 func (p *plan) suffices(d resume.Decision) bool {
 	others := d.Change.Typed.Without(settings.KeysWith(settings.Weighting)...)
-	others = others.Without(settings.Here, settings.MembersOnly, settings.Groups, settings.Name)
+	others = others.Without(settings.Here, settings.MembersOnly, settings.Groups, settings.Name, settings.SendRows)
 	if !others.Lend {
 		others = others.Without(settings.Lend)
 	}

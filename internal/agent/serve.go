@@ -104,7 +104,7 @@ func (h *Host) serve(ctx context.Context, c Command, given node.Config) error {
 	return r.run(ctx, d)
 }
 
-// showWhatLeaves tells the user whether teammates get a copy of the model, and warns about rare labels that they will see.
+// showWhatLeaves tells the user whether teammates get a copy of the model or rows, and warns about rare labels that they will see.
 func (h *Host) showWhatLeaves(config node.Config) {
 	couldLend := ml.IsBuiltIn(config.Model) && ml.PropertiesOf(config.Model).Lendable
 	switch {
@@ -120,6 +120,9 @@ func (h *Host) showWhatLeaves(config node.Config) {
 		firstTime(config.Folder, "lending-told") // whoever stops lending needs no hint to begin
 	case couldLend && cluster.HasMembers(config.Folder) && firstTime(config.Folder, "lending-told"):
 		h.Terminal.Show(note.Hint("while your node is offline, it votes only if you lend its model").WithFix(advice.Lend))
+	}
+	if config.SendsRows {
+		h.Terminal.Say("Note: %s %s", privacy.SampleDisclosure, advice.StopSending)
 	}
 	var names []string
 	for _, member := range config.Mailed {

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,10 +12,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"caucus/internal/advice"
 	"caucus/internal/output"
 	"caucus/internal/terminal"
 	"caucus/internal/terminal/describe"
 	"caucus/node/api"
+	"caucus/node/note"
 	"caucus/node/scoring/report"
 )
 
@@ -36,7 +37,8 @@ func evaluateCommand(a *asker) *cobra.Command {
 		Short: "Score each model and the ensemble",
 		Long: `Score each model and the ensemble: accuracy for classification, MAE for regression.
 
-Without a file, it uses your node's table and labelled rows. The table is not sent to anyone.
+Without a file, it uses your node's table and labelled rows. The table is not sent to anyone,
+unless you turn on --send-rows. Members who do also report their scores alone and together.
 If your team has a hidden test (--test or --hand-out), it shows that leaderboard.
 A file needs a target column. Its other columns are sent to the members.
 On its own training rows, a model is scored by its out-of-fold predictions.`,
@@ -154,9 +156,9 @@ func showEvaluation(e api.Evaluation, columns report.Columns, nodeURL string) {
 	if e.Joint.Counted > 0 {
 		printTable(os.Stdout, board.Cells())
 	}
-	if i := slices.IndexFunc(board.Remarks, func(remark string) bool { return isOnUnasked(e, remark) }); i >= 0 {
-		command := programName() + " evaluate " + quote(cmp.Or(e.File, "FILE.csv")) + describe.NodeFlag(nodeURL)
-		thisHost.Terminal.Hint(board.Remarks[i], "To send them your rows: "+command)
+	i := slices.IndexFunc(board.Remarks, func(remark string) bool { return isOnUnasked(e, remark) })
+	if fix := remedyIn(e, nodeURL); i >= 0 && fix != "" {
+		thisHost.Terminal.Hint(board.Remarks[i], fix)
 		board.Remarks = slices.Delete(slices.Clone(board.Remarks), i, i+1)
 	}
 	sentences := slices.DeleteFunc(append([]string{e.Verdict}, board.Remarks...), func(s string) bool { return s == "" })
@@ -166,13 +168,37 @@ func showEvaluation(e api.Evaluation, columns report.Columns, nodeURL string) {
 	for _, sentence := range sentences {
 		fmt.Println(clean(sentence))
 	}
+	if board.Gains != nil {
+		fmt.Printf("\n%s\n\n", report.GainsTitle)
+		printTable(os.Stdout, board.Gains)
+	}
 	showNotes(board.Missing)
 	show(e.NoteList()...)
+}
+
+// remedyIn returns the advice on how to score the members that have not seen this node's rows, or "".
+func remedyIn(e api.Evaluation, nodeURL string) string {
+	for _, a := range e.Advice {
+		switch a.Code {
+		case advice.SendRows.Code:
+			return advice.SendRows.Text + describe.NodeFlag(nodeURL)
+		case advice.AskToLend.Code:
+			return advice.AskToLend.Text
+		}
+	}
+	return ""
 }
 
 // isOnUnasked reports whether a remark is that on a member to which this node has not sent its rows.
 func isOnUnasked(e api.Evaluation, remark string) bool {
 	return slices.ContainsFunc(e.Members, func(s api.Score) bool {
-		return slices.Contains(e.Unasked, s.Name) && strings.HasSuffix(remark, ": "+s.Note+".")
+		return isUnasked(e, s.Name) && strings.HasSuffix(remark, ": "+s.Note+".")
+	})
+}
+
+// isUnasked uses the findings, since e.Unasked is empty under --here.
+func isUnasked(e api.Evaluation, member string) bool {
+	return slices.ContainsFunc(e.Findings, func(f api.EvaluationFinding) bool {
+		return f.Code == note.NotAsked.Code && f.Values["member"] == member
 	})
 }

@@ -34,6 +34,7 @@ type Result struct {
 //
 //   - An omitted setting stays, unless its table or model is replaced (scope.go).
 //   - An omitted restriction stays even then. Only a script or request that replaces one table by another ends Drop.
+//   - A link to another team ends an omitted SendRows.
 //   - Invitations and the user's other nodes only tighten.
 //   - A notebook saves and restores only the restrictions, and the weighting that was changed while the node ran.
 func Apply(stored Stored, c Change) Result {
@@ -53,6 +54,7 @@ func Apply(stored Stored, c Change) Result {
 	r := apply(Stored{Effective: before}, c)
 	call := r.Stored.Effective
 	lasting := Change{FrontEnd: c.FrontEnd, Typed: lasts(c.Typed).Merge(c.Typed.Only(Join)), Related: c.Related}
+	lasting.OtherTeam = c.OtherTeam
 	r.Stored = apply(stored, lasting).Stored
 	r.Stored.call = &call
 	return r
@@ -79,6 +81,10 @@ func apply(stored Stored, c Change) (r Result) {
 		for _, k := range shared.Keys() {
 			r.Notes = append(r.Notes, turnedOffNote(k, "table or model"))
 		}
+	}
+	if c.OtherTeam && now.SendRows && !given.Has(SendRows) {
+		now = now.Merge(now.Only(SendRows).Reset())
+		r.Notes = append(r.Notes, turnedOffNote(SendRows, "team"))
 	}
 	r.Kept = Stored{Effective: now}.Saved().Without(given.Keys()...).Where(now.IsOn)
 
@@ -134,7 +140,7 @@ func (s Stored) keptDrop(given Settings, from FrontEnd) Settings {
 
 // sharedForTask returns the omitted settings with which the owner has shared one task, and not any other.
 func (s Settings) sharedForTask(given Settings) Settings {
-	shared := s.Only(Tunnel, Lend, Answers).Without(given.Keys()...)
+	shared := s.Only(Tunnel, Lend, Answers, SendRows).Without(given.Keys()...)
 	if given.Has(Lend) { // without --answers, that would lend the model itself
 		shared = shared.Without(Answers)
 	}

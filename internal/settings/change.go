@@ -24,8 +24,9 @@ type Change struct {
 
 	OwnDrop []string // the columns of each --drop without a +, which therefore is no part of a pasted invitation
 
-	// The caller finds these out, since that means reading tables.
+	// The caller finds these out, since that means reading files.
 	OtherTask bool       // the node may predict something else afterwards
+	OtherTeam bool       // a link may lead to another team
 	Related   []Settings // those of the user's other nodes with the same table or name; see OthersWithTable and RestrictionsByName
 }
 

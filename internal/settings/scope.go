@@ -39,6 +39,9 @@ func (s Settings) ends(earlier Settings) (ended []Key) {
 	if s.changes(earlier, Label) {
 		ended = append(ended, As)
 	}
+	if s.changes(earlier, Sheet) { // another sheet has other rows, even if it has the same columns
+		ended = append(ended, SendRows)
+	}
 	hasNewID := s.ID != "" && s.changes(earlier, ID) // an id is far easier to guess than a row
 	if hasNewID || s.changes(earlier, Answers) {
 		ended = append(ended, AllowGuessing)

@@ -73,6 +73,36 @@ func CrossValPredict(ctx context.Context, t *dataset.Dataset, m ml.Model, blur f
 	return OutOfFold{table.Pick(sample, held), c.predictions(t, answers), c.predictions(t, blurred)}, nil
 }
 
+// HoldOut predicts some rows of t with models like m that are fitted without them, and without the rows that must be
+// held out together with them. m must be fitted on t. Each fit lacks at most about a fifth of the table.
+func HoldOut(ctx context.Context, t *dataset.Dataset, m ml.Model, rows []int) (map[int]ml.Prediction, error) {
+	f := m.(*Model)
+	d := encode(ml.NewEncoder(t.Columns), t, sampleOf(t.Len(), t.Len()))
+	folds := make([][]int, 1+5*(len(wholeUnits(d, rows))-1)/t.Len())
+	foldOf := map[int]int{} // by unit
+	for _, row := range rows {
+		unit := row
+		if d.Units != nil {
+			unit = int(d.Units[row])
+		}
+		if _, ok := foldOf[unit]; !ok {
+			foldOf[unit] = len(foldOf) % len(folds)
+		}
+		folds[foldOf[unit]] = append(folds[foldOf[unit]], row)
+	}
+	predictions := map[int]ml.Prediction{}
+	for _, fold := range folds[:min(len(folds), len(foldOf))] {
+		answers := fitOrBaseline(ctx, without(d, wholeUnits(d, fold)), f.refit)(only(d, fold))
+		if ctx.Err() != nil {
+			return nil, ctx.Err()
+		}
+		for k, p := range f.calibration.predictions(t, answers) {
+			predictions[fold[k]] = p
+		}
+	}
+	return predictions, nil
+}
+
 // blurRows replaces each row k of d by row(k), unless that cannot be encoded.
 func blurRows(d algorithms.Data, encoder *ml.Encoder, row func(int) ml.Row) {
 	for k := range d.X {

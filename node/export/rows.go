@@ -89,6 +89,22 @@ func (r *Request) search(ctx context.Context) (refusal, question error) {
 	return refusal, nil
 }
 
+// CheckSample returns an error if the training rows must not be sent, because one of the user's nodes withholds some.
+// Consent to a copy of the model does not cover the rows.
+func (r Request) CheckSample(ctx context.Context) error {
+	r.Lend = true // a test counts even before the node has teammates
+	for _, n := range r.Nodes() {
+		contest, err := r.stateOf(n)
+		if err != nil && n.HandsOut {
+			return err
+		}
+		if rows := r.countHidden(ctx, contest, n); rows > 0 {
+			return fmt.Errorf("your table has %s of a hidden test", ml.CountRows(rows))
+		}
+	}
+	return nil
+}
+
 // mayAsk reports whether a question about the hidden test of n may stop the start.
 func (r *Request) mayAsk(n Node) bool {
 	wasLending := n.Lends && n.Data == r.Model.File && !r.Test.WasHandedOut

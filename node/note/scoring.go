@@ -107,7 +107,7 @@ var (
 	AllMuted    = hint("all_muted", notMeasured+"the teammates that predicted them are muted.")
 	SameRows    = hint("same_rows", notMeasured+"your teammates were trained on them, and not all have out-of-fold predictions.")
 	FewVotes    = hint("few_votes", notMeasured+"your teammates predict only a few rows, as language models do.")
-	NoGroups    = hint("no_groups", notMeasured+"without centroids, that needs lent models of your teammates.")
+	NoGroups    = hint("no_groups", notMeasured+"your teammates get no centroids to predict.")
 	AllAbstain  = hint("all_abstain", notMeasured+"your teammates abstain on all of them.")
 	NoTeammate  = hint("no_teammate", notMeasured+"no teammate can vote right now.")
 	OneLabel    = hint("one_label", "Your rows have only one class, so they cannot show whether the ensemble helps.")
@@ -117,11 +117,8 @@ var (
 	Better      = hint("better", "The ensemble beats your model on your rows.")
 	Worse       = warning("worse", "The ensemble is worse than your model on your rows{{with .way}}: its predictions of {{$.target}} are {{.}} than yours{{end}}.")
 	CannotTell  = hint("cannot_tell", "It is not clear yet whether the ensemble beats your model on your rows.")
-	OnCentroids = hint("on_centroids", "The weights of teammates with other tables rest on centroids alone, which can underrate a good model. "+
-		"To measure them, label 30 rows{{if .lend}}, or ask your teammates to lend their models{{end}}.")
-	AskToLend = hint("ask_to_lend", "Ask your teammates to lend their models. Otherwise your node cannot validate them "+
-		"on your rows, and their votes may increase your error.")
-	Choice = hint("choice", "The weights suit rows like your own.")
+	OnCentroids = hint("on_centroids", "{{.members}} can be scored only on centroids, which may mislead the weights.")
+	Choice      = hint("choice", "The weights suit rows like your own.")
 )
 
 const notMeasured = "The ensemble has not been evaluated on your rows: "

@@ -20,7 +20,11 @@ import (
 type Switches struct {
 	Here        bool // --here: no input and no labelled row leaves this machine
 	MembersOnly bool // --members-only: clients without the password get nothing
+	SendsRows   bool // --send-rows: teammates may get features of the training rows, and this node's scores
 }
+
+// ReportsGain reports whether teammates get this node's scores alone and together. groups is the value of --groups.
+func (s Switches) ReportsGain(groups int) bool { return s.SendsRows && !s.Here && groups > 0 }
 
 // DroppedInputs returns the features of the teammate m that this node has dropped, but still sends if an input row has them.
 // own is this node's model card.
@@ -34,6 +38,7 @@ func (s Switches) DroppedInputs(m *team.Member, own ml.Card, drop []string) []st
 
 var (
 	errHere     = errors.New("this node keeps its rows on its machine")
+	errNotSent  = errors.New("this node does not send its training rows there")
 	errOutdated = errors.New("it is for members only, and that needs Caucus 0.4.0 on both sides")
 )
 
@@ -42,6 +47,7 @@ type rule struct {
 	staysHere    bool   // the content reveals this node's rows, so --here blocks it
 	anyMember    bool   // sent even to members whose release is too old to honour --members-only
 	passedOn     bool   // may include teammates' data, so any member's --members-only restricts it too, except in a reply
+	isOptIn      bool   // the content needs --send-rows
 	blockedReply string // the reply to send if the content is blocked; empty means an error
 }
 
@@ -61,6 +67,8 @@ var rules = map[string]rule{
 	api.SentBoards:    {staysHere: true, blockedReply: "null"},
 	api.SentAnswers:   {staysHere: true, passedOn: true},
 	api.SentLabelled:  {staysHere: true, passedOn: true, blockedReply: "[]"},
+	api.SentSample:    {staysHere: true, passedOn: true, isOptIn: true},
+	api.SentGains:     {staysHere: true, isOptIn: true},
 }
 
 // noCard is the dummy model card for nodes before 0.4.0, which ignore --members-only. It makes them delete this node's real
@@ -77,6 +85,12 @@ func (c *Counter) Gate(s Switches, t *team.Team) cluster.Gate {
 		if !known {
 			return nil, fmt.Errorf("the topic %q carries %q, which no privacy rule allows", m.Topic, m.What)
 		}
+		if r.isOptIn && !s.SendsRows {
+			return nil, errNotSent
+		}
+		if m.What == api.SentSample && mayForward(t.CurrentView().Member(m.To)) {
+			return nil, errNotSent
+		}
 		guarded := s.MembersOnly && !r.anyMember || r.passedOn && !m.IsReply && t.CurrentView().HasMembersOnly
 		outdated := guarded && !team.HonoursMembersOnly(c.cluster.Program(m.To))
 		stays := s.Here && r.staysHere
@@ -91,4 +105,9 @@ func (c *Counter) Gate(s Switches, t *team.Team) cluster.Gate {
 		}
 		return nil, errOutdated
 	}
+}
+
+// mayForward reports whether a member may pass rows on to another host. Until its current card is here, it may.
+func mayForward(m *team.Member) bool {
+	return m == nil || m.Profile == nil || m.CardPending || m.Asks != ""
 }

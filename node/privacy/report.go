@@ -39,6 +39,7 @@ type Facts struct {
 	Mailed        []string // the members whose models were loaded from files (--with)
 	Least         int      // minimum size of a cluster of training rows whose mean is shared (--groups)
 	Drop          []string // columns excluded with --drop
+	Withheld      []string // features that --send-rows leaves blank
 	Labelled      int      // number of labelled rows
 	ExtraColumns  []string // those of their columns that are not features
 	HandedOut     int      // number of rows handed out to members
@@ -184,6 +185,7 @@ var sentTerms = map[string]string{
 	api.SentTestRows:  "hidden test rows",
 	api.SentBoards:    "leaderboards",
 	api.SentAnswers:   "ensemble predictions",
+	api.SentSample:    "training rows, without targets",
 }
 
 func (f Facts) table(name string) [][]string {

@@ -1,12 +1,13 @@
 // Package scoring validates the team: it queries the voters on rows with known targets, to fit their weights.
 //
-//	evidence.go, table.go, file.go ──> package collect ──> package validation ──────────────────> package finding
-//	choose the rows                    gets the votes      fits weights, scores the members  sentences for users
+//	evidence.go, table.go, sample.go, file.go ──> package collect ──> package validation
+//	choose the rows                               gets the votes      fits weights, scores the members
 //
 // Rows that users have labelled, and test files, are sent unchanged to each teammate or, failing that, to the local copy of
-// its model. This node's training rows never leave the machine, so only local copies and members with the same table vote on
-// them: see package heldout. To test any other member, each row is replaced by the mean of its cluster of rows, which the
-// model card publishes anyway. For a fair comparison, all voters then get these means, including this node's model.
+// its model. By default, this node's training rows never leave the machine, so only local copies and members with the same
+// table vote on them: see package heldout. To test any other member, each row is replaced by the mean of its cluster of rows,
+// which the model card publishes anyway. For a fair comparison, all voters then get these means, including this node's
+// model. With --send-rows, such a member gets a sample of the real rows instead.
 package scoring
 
 import (
@@ -49,6 +50,7 @@ type Config struct {
 	Here     bool                               // labelled rows stay on this machine
 	Test     HiddenTest                         // nil if this node owns none
 	InClass  bool                               // this node hands out a training table, or has received one
+	Sending  Sending
 }
 
 // An Evaluator evaluates the team on rows with known targets whenever the team changes, and holds the last result.
@@ -61,6 +63,9 @@ type Evaluator struct {
 	votes        collect.Cache
 	rechecks     rechecks
 	last         atomic.Pointer[validation.Result]
+
+	sample        []int                 // cache of sampleFor
+	heldOutSample map[int]ml.Prediction // cache of holdOut, by table row
 
 	waiting   atomic.Int32 // number of callers that wait for the validation; see SkipDebounce
 	isDelayed atomic.Bool  // true while debounce delays the validation
@@ -284,6 +289,9 @@ func (e *Evaluator) Leaderboard(o consensus.Options) *api.Evaluation {
 		notes = append(notes, note.HeldTogether.With("persons", e.Table.Persons != nil))
 	}
 	board := r.Leaderboard(o.Method, o.For, notes...)
+	if board.Unasked != nil && r.Remedy != nil {
+		board.Advice = append(board.Advice, *r.Remedy)
+	}
 	if e.Here {
 		board.Unasked = nil
 	} else if board.Unasked != nil {

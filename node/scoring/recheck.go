@@ -46,10 +46,17 @@ func (r *rechecks) schedule(v *team.View, cache *collect.Cache) (isDue bool) {
 			continue
 		}
 		isUp = append(isUp, m.ID)
-		if isAllDue || !r.wasUp.Has(m.ID) {
-			cache.Recheck(m.ID, r.wasDown.Has(m.ID))
-			isDue = true
+		switch {
+		case r.wasDown.Has(m.ID):
+			cache.Recheck(m.ID, collect.Outage)
+		case isAllDue:
+			cache.Recheck(m.ID, collect.Routine)
+		case !r.wasUp.Has(m.ID):
+			cache.Recheck(m.ID, collect.Reconnected)
+		default:
+			continue
 		}
+		isDue = true
 	}
 	r.wasUp = isUp
 	r.wasDown = isDown

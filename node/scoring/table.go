@@ -19,7 +19,7 @@ import (
 const maxTableRows = 3000 // members are scored on at most this many rows of this node's table; more would add little
 
 // onTable collects votes on this node's training table. Members with the same table give their out-of-fold predictions. For
-// a member with other rows, the local copy of its model predicts.
+// a member with other rows, the local copy of its model predicts, or else it may get a sample of them.
 func (e *Evaluator) onTable(ctx context.Context, v *team.View) ([]validation.Row, error) {
 	var inTable []int
 	switch {
@@ -35,6 +35,10 @@ func (e *Evaluator) onTable(ctx context.Context, v *team.View) ([]validation.Row
 		inTable = e.HeldOut.SortByKey(baseline.Rows)
 	}
 	inTable = inTable[:min(len(inTable), maxTableRows)]
+	sample := e.sampleFor(v)
+	if sample != nil {
+		inTable = slices.Compact(e.HeldOut.SortByKey(slices.Concat(inTable, sample)))
+	}
 	q := collect.Query{Name: "table", Rows: e.tableRows(v, inTable), Keys: e.HeldOut.Keys(inTable)}
 	q.HeldOut = func(ctx context.Context, m *team.Member) ([]ml.Prediction, error) {
 		return e.HeldOut.Of(ctx, m, inTable)
@@ -51,12 +55,20 @@ func (e *Evaluator) onTable(ctx context.Context, v *team.View) ([]validation.Row
 		return nil
 	}
 	votes := e.votes.Ask(ctx, v, q)
+	isSampled, err := e.askSample(ctx, v, sample, inTable, votes)
+	if err != nil {
+		return nil, err
+	}
 	for j, m := range v.Voters {
 		for k := 0; k < len(votes) && m.CanVote(); k++ {
 			votes[k][j].Origin = validation.OriginOf(m, votes[k][j].Origin, true)
 		}
 	}
-	return e.ownRows(v, q.Rows, inTable, votes), nil
+	rows := e.ownRows(v, q.Rows, inTable, votes)
+	for k := range rows {
+		rows[k].IsSampled = isSampled[rows[k].TableRow]
+	}
+	return rows, nil
 }
 
 // needsTable reports whether the validation needs out-of-fold predictions for this node's table now: for a regression's prediction

@@ -22,10 +22,11 @@ type Decision struct {
 // Decide applies a change to a node. It adds what settings.Apply leaves out: the working directory, and a pending join.
 // folder is nil for a command that starts no node.
 func Decide(folder *state.Folder, last *settings.Last, c settings.Change) Decision {
+	given := c.Given()
+	c.OtherTeam = mayLeadAway(folder, given.Join)
 	d := Decision{Result: settings.Apply(last.Stored, c.Absolute()), Change: c, Last: last, Record: last.Record}
 	d.Notes = slices.Concat(last.Notes, d.Notes)
 	d.Record.Stored = d.Stored
-	given := c.Given()
 	d.Settings = d.Settings.Merge(given.Only(settings.KeysWith(settings.Path)...)) // messages name a file as it was typed
 	switch {
 	case !given.Has(settings.Join) && len(last.Joining) > 0:
@@ -42,6 +43,12 @@ func Decide(folder *state.Folder, last *settings.Last, c settings.Change) Decisi
 func IsInTeamOf(folder *state.Folder, links []string) bool {
 	found, _ := identity.FindLinks(strings.Join(links, ",")) // the start reports an invalid link
 	return folder != nil && cluster.HasMembers(folder) && !slices.ContainsFunc(found, cluster.Finder{Folder: folder}.IsForeign)
+}
+
+// mayLeadAway reports whether links may take a node to another team. An address without a token may.
+func mayLeadAway(folder *state.Folder, links []string) bool {
+	found, _ := identity.FindLinks(strings.Join(links, ",")) // the start reports an invalid link
+	return len(found) > 0 && (folder == nil || !cluster.Finder{Folder: folder}.IsRejoining(found))
 }
 
 // CancelJoin returns the node without its pending join if a change cancels that: with --join=, or with a link to the team

@@ -1,4 +1,5 @@
 // Package evaluate serves the scores that package scoring measures: as JSON, as a report, and on uploaded test files.
+// It also collects what the teammates report about their own rows.
 package evaluate
 
 import (
@@ -44,11 +45,12 @@ type routes struct {
 	evaluator *scoring.Evaluator
 	board     Leaderboard
 	uploads   TestReader
+	gains     *gains
 }
 
-// Start serves /evaluate and /report.
-func Start(srv *server.Server, evaluator *scoring.Evaluator, board Leaderboard, uploads TestReader) {
-	s := routes{srv, evaluator, board, uploads}
+// Start serves /evaluate and /report. If reportsGain is set, teammates may have this node's api.Gain.
+func Start(srv *server.Server, evaluator *scoring.Evaluator, board Leaderboard, uploads TestReader, reportsGain bool) {
+	s := routes{srv, evaluator, board, uploads, startGains(srv.Team, reportsGain)}
 	s.Route("GET /evaluate", server.Owner, s.scoreboard).Query(scoresQuery{}).Doc(server.TagScores, nil, api.Evaluation{},
 		"Scores of each member and of the ensemble, on this node's table and labelled rows.")
 	s.Route("POST /evaluate", server.Owner, s.evaluate).Doc(server.TagScores, api.TestTable{}, api.Evaluation{},
@@ -98,6 +100,7 @@ func (s routes) evaluation(c *gin.Context) (*api.Evaluation, error) {
 	s.Await(c, timeout, s.evaluator.IsReady)
 	evaluation := s.evaluator.Leaderboard(o)
 	evaluation.MinRows = s.Team.CurrentView().Self.Least
+	evaluation.Gains = s.gains.collect(c.Request.Context())
 	evaluation.Board = s.board.OwnerLeaderboard(c.Request.Context())
 	report.AddCells(evaluation)
 	return evaluation, nil

@@ -31,6 +31,7 @@ type Query struct {
 	Name        string                            // identifies the set in the cache file
 	Keys        []uint64                          // hash of each row
 	VoteSources func(*team.Member) []*team.Member // whom to ask for a voter, best first: its node, or a local copy of its model
+	IsPrivate   bool                              // a mere reconnection, as after this node's restart, causes no recheck
 
 	// HeldOut, if set, fetches the out-of-fold predictions of a member that has this node's table, so the rows are not sent.
 	// Any other answerer, such as the local copy of a model trained on another table, predicts the rows as usual.
@@ -61,7 +62,7 @@ type Cache struct {
 	Limits Limits
 	runs   uint64 // number of evaluation runs
 
-	due map[identity.ID]bool // the members to recheck in this run; true after an outage
+	due map[identity.ID]Cause // the members to recheck in this run
 
 	mu         sync.Mutex // guards the fields below among the goroutines of Ask
 	records    map[source]record

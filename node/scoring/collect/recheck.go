@@ -55,12 +55,22 @@ func CanChange(m *team.Member) bool {
 	return m.Profile != nil && m.Online && !m.IsBuiltIn() && m.MaxRows == 0
 }
 
+// A Cause is the reason for a recheck.
+type Cause int
+
+// The causes, the weakest first.
+const (
+	Reconnected Cause = iota
+	Routine           // the team is in use, or has new labelled rows
+	Outage            // the member's model was down
+)
+
 // Recheck makes the next evaluation run test whether the member still gives its cached votes.
-func (c *Cache) Recheck(id identity.ID, hadOutage bool) {
+func (c *Cache) Recheck(id identity.ID, cause Cause) {
 	if c.due == nil {
-		c.due = map[identity.ID]bool{}
+		c.due = map[identity.ID]Cause{}
 	}
-	c.due[id] = c.due[id] || hadOutage
+	c.due[id] = max(c.due[id], cause)
 }
 
 // Changed returns the voters whose models a recheck has found changed since their nodes started.
@@ -78,7 +88,10 @@ func (c *Cache) hasChanged(
 	ctx context.Context, v *team.View, q Query, m *team.Member, rows []ml.Row, cached map[uint64]ml.Prediction,
 ) bool {
 	isOutOfFold := q.HeldOut != nil && m.HasOurFolds() // such votes are computed only once
-	hadOutage, isDue := c.due[m.ID]
+	cause, isDue := c.due[m.ID]
+	if q.IsPrivate && cause == Reconnected {
+		return false
+	}
 	if !isDue || !CanChange(m) || m.LentInUse != nil || isOutOfFold || m.IsDown() {
 		return false
 	}
@@ -93,7 +106,7 @@ func (c *Cache) hasChanged(
 	if len(picked) == 0 || !used.changes.allows(time.Now()) {
 		return false
 	}
-	if hadOutage && used.outages.allows(time.Now()) {
+	if cause == Outage && used.outages.allows(time.Now()) {
 		used.outages.spend(time.Now())
 	} else {
 		picked = picked[:min(recheckRows, len(picked))]

@@ -27,6 +27,8 @@ type Leaderboard struct {
 	Lines   []Line
 	Remarks []string // sentences about members
 	Missing []string // why a requested column is empty
+
+	Gains [][]string // see api.Cells
 }
 
 // A Line is a line of the leaderboard with one cell for each of Leaderboard.Titles.
@@ -41,7 +43,7 @@ func New(e api.Evaluation, wanted Columns) Leaderboard {
 		AddCells(&e)
 	}
 	e.Cells = withLabels(e.Cells)
-	b := Leaderboard{Remarks: e.Cells.Remarks, Missing: missing(e.Joint, wanted)}
+	b := Leaderboard{Remarks: e.Cells.Remarks, Missing: missing(e.Joint, wanted), Gains: e.Cells.Gains}
 	for _, line := range e.Cells.Lines {
 		if !line.Optional {
 			b.Lines = append(b.Lines, Line{CellLine: line})

@@ -18,19 +18,21 @@ func (r *Result) trainingRows() []Row {
 	if len(r.Centroids) > 0 {
 		return r.Centroids
 	}
-	return r.table
+	return mostVoted(r.table)
 }
 
 // audit returns each voter's verdict on the labelled rows and, unless the team disputes it, on this node's table.
-// A sound model can fail on centroids, so a lent one passes if it does well on the real rows.
+// A sound model can fail on centroids, so one that has predicted the real rows passes if it does well there.
 func (r *Result) audit() []audit.Verdict {
 	verdicts := r.auditOn(r.trainingRows())
-	if len(r.Centroids) == 0 || !slices.ContainsFunc(r.View.Voters, (*team.Member).HasLentModel) {
+	sample := sampleOf(r.table)
+	hasRealRows := sample != nil || slices.ContainsFunc(r.View.Voters, (*team.Member).HasLentModel)
+	if len(r.Centroids) == 0 || !hasRealRows {
 		return verdicts
 	}
-	for j, onRows := range r.auditOn(r.table) {
+	for j, onRows := range r.auditOn(mostVoted(r.table)) {
 		passes := onRows.Rows > 0 && !onRows.IsBeaten && !onRows.IsFarBelow(verdicts[j].Rival)
-		if passes && r.View.Voters[j].HasLentModel() {
+		if passes && (r.View.Voters[j].HasLentModel() || coversSample(sample, j, r.credibility[j])) {
 			verdicts[j] = onRows
 		}
 	}

@@ -119,7 +119,13 @@ func (r *Result) Leaderboard(method, audience string, notes ...note.Note) *api.E
 	if b.combiner.IsPersonal() {
 		b.anyone = r.meanShares(method, api.ForAnyone)
 	}
-	byCopy := func(m *team.Member) bool { return m.Lent != nil && (onTable || !m.Online) }
+	hasSample := onTable && sampleOf(r.Table) != nil
+	byCopy := func(m *team.Member) bool {
+		if hasSample {
+			return m.HasLentModel()
+		}
+		return m.Lent != nil && (onTable || !m.Online)
+	}
 	return b.finish(about, r.TableRows, onTable, byCopy, notes)
 }
 
@@ -136,7 +142,7 @@ func (r *Result) scoredRows() ([]Row, *note.Kind) {
 	case rankedOnTable == 0 && len(r.Labelled) > 0:
 		return rows, note.OnBoth
 	case len(r.Labelled) == 0 || r.countRanked(rows) > rankedOnTable:
-		return r.Table, note.OnTable
+		return mostVoted(r.Table), note.OnTable
 	}
 	return rows, note.OnBoth
 }

@@ -48,6 +48,8 @@ func (r *Result) learn() team.LearnedWeights {
 	whole := r.validationSet(vote.Rank, r.labelled(), 1, r.factors(learned)) // rows that all voters were asked about
 	if r.allShareTable() {
 		whole = append(whole, r.validationSet(vote.LowerWeight, r.table, 2, r.factors(learned))...)
+	} else if len(r.Centroids) == 0 {
+		whole = append(whole, r.validationSet(vote.Rank, sampleOf(r.table), 1, r.factors(learned))...)
 	}
 	learned.Power = whole.FitPower(len(v.Labels), v.Formula().Skew)
 	if v.Self.Number != nil && len(whole) >= weight.MinRows {

@@ -51,8 +51,11 @@ func OriginOf(m *team.Member, claimed vote.Origin, isOwnRow bool) vote.Origin {
 // NeedsCentroids returns the voters whose votes on this node's training rows are unavailable or unusable. They must
 // predict the mean of each row's cluster instead, or their effect on this node's predictions would be unknown. Voters
 // that fail their own check are left out: lowerLeaks mutes them.
+//
+// The sample replaces the centroids only if it does so for all. Votes on the one cannot be combined with votes on the other.
 func (e *Evidence) NeedsCentroids() map[*team.Member]bool {
 	needs, credibility := map[*team.Member]bool{}, e.review(nil)
+	sample, isCovered := sampleOf(e.Table), true
 	for j, m := range e.View.Voters {
 		if j == 0 || !m.CanVote() || failsOwnCheck(m) {
 			continue
@@ -60,7 +63,11 @@ func (e *Evidence) NeedsCentroids() map[*team.Member]bool {
 		origin := credibility[j].origin(OriginOnTrainingRows(m))
 		if !origin.Allows(vote.JoinEnsemble) || origin == vote.OtherRows && !m.HasLentModel() {
 			needs[m] = true
+			isCovered = isCovered && coversSample(sample, j, credibility[j])
 		}
+	}
+	if isCovered {
+		return nil
 	}
 	return needs
 }

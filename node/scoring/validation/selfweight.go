@@ -50,7 +50,7 @@ func (r *Result) rankingRows() (rows []Row, onlyLabelled bool) {
 	if len(r.Labelled) >= weight.MinRows && r.countRanked(r.Labelled) > r.countRanked(r.table) {
 		return r.Labelled, true
 	}
-	return slices.Concat(r.table, r.Labelled), len(r.table) == 0
+	return slices.Concat(mostVoted(r.table), r.Labelled), len(r.table) == 0
 }
 
 func (r *Result) countRanked(rows []Row) (voters int) {
@@ -107,13 +107,18 @@ func (r *Result) isStopped(m *team.Member, doubts map[identity.ID]compare.Mismat
 func (r *Result) withoutNeedlessMeans(doubts map[identity.ID]compare.Mismatch) *Result {
 	onTable := *r
 	onTable.Centroids = nil
+	sample := sampleOf(r.table)
 	for j, m := range r.View.Voters {
-		needsMeans := j > 0 && r.anyUsable(vote.JoinEnsemble, r.Centroids, j) && !r.anyUsable(vote.JoinEnsemble, r.table, j)
+		hasRealRows := r.anyUsable(vote.JoinEnsemble, r.table, j)
+		if sample != nil && NeedsSample(r.View, m) {
+			hasRealRows = coversSample(sample, j, r.credibility[j])
+		}
+		needsMeans := j > 0 && r.anyUsable(vote.JoinEnsemble, r.Centroids, j) && !hasRealRows
 		if needsMeans && !r.isStopped(m, doubts) {
 			return r
 		}
 	}
-	if len(onTable.ownRows()) < len(r.ownRows()) {
+	if sample == nil && len(onTable.ownRows()) < len(r.ownRows()) {
 		return r
 	}
 	return &onTable
@@ -295,6 +300,9 @@ func (r *Result) Credit() (credit map[identity.ID]team.Credit) {
 	table := r.validationSet(vote.JoinEnsemble, r.withStandIns(r.Table), 1, r.equalFactors())
 	for j, right := range table.Credit(len(v.Voters), len(v.Self.Groups.Rows)) {
 		m := v.Voters[j]
+		if NeedsSample(v, m) { // its scores on the sample stay here
+			continue
+		}
 		if right == nil || m.Lent != nil && m.Lent.Mailed || m.Match >= team.SameCentroids && (j > 0 || !fitted) {
 			continue
 		}

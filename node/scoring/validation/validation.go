@@ -5,6 +5,7 @@
 // To guard against leakage, each vote has a vote.Origin, which limits what the vote may be used for.
 //
 //	origin.go           finds a vote's origin from the model cards and from what its member claims
+//	sample.go           says who needs a sample of this node's rows, and whether that replaces the centroids
 //	review.go           flags suspiciously good members, and confirms or refutes them on new rows
 //	leak.go             lowers the learned weight of notebooks with leakage
 //	copies.go           finds the copies of one model
@@ -26,6 +27,7 @@ import (
 	"slices"
 
 	"caucus/cluster/identity"
+	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/input"
@@ -54,7 +56,8 @@ type Evidence struct {
 
 	TableColumns, LabelledColumns input.Names // the columns that voters got with those rows
 
-	PersonNotes note.List // about the persons in Labelled; only for the owner
+	PersonNotes note.List      // about the persons in Labelled; only for the owner
+	Remedy      *advice.Advice // how to score teammates on real rows; nil if this node sends them already
 
 	LabelledCount int   // number of labelled rows, including those that no model can answer
 	TableRows     int   // number of rows in this node's whole table; 0 if it has none
@@ -70,6 +73,7 @@ type Row struct {
 	OwnRowScore float64   // resemblance to this node's training rows, 0 to 1; scales the extra weight of this node's vote
 	Foreignness float64   // see weight.Location.Foreignness; 0 for a row that is taken as this node's own
 	TableRow    int       // index in this node's table, or -1 if the row is not in it
+	IsSampled   bool      // a table row that teammates with other tables have predicted: see sample.go
 }
 
 // NewRow bundles a row's true target, its votes and its similarity to the members' data. An answer that no voter can give

@@ -16,7 +16,8 @@ import (
 )
 
 func notMeasured(why note.Note) team.OwnValidation {
-	return team.OwnValidation{Worth: api.Worth{State: api.NotMeasured, Verdict: api.Unknown, Text: why.Text}}
+	worth := api.Worth{State: api.NotMeasured, Verdict: api.Unknown, Text: why.String(), Fix: why.Fix}
+	return team.OwnValidation{Worth: worth}
 }
 
 // whyNobody explains to the user why no teammate took part in the evaluation on this node's rows.
@@ -36,6 +37,9 @@ func (r *Result) whyNobody(own team.OwnValidation) note.Note {
 	case anybody(func(m *team.Member) bool { return m.MaxRows > 0 }):
 		return note.FewVotes.With()
 	case anybody(func(m *team.Member) bool { return !m.HasLentModel() && r.View.Self.Groups == nil }):
+		if r.Remedy != nil {
+			return note.NoGroups.With().WithFix(*r.Remedy)
+		}
 		return note.NoGroups.With()
 	case anybody((*team.Member).CanVote):
 		return note.AllAbstain.With()
@@ -73,8 +77,6 @@ func (r *Result) worth(
 			w, found, better = scored, append(found, shown), verdict
 		}
 	}
-	couldLend := func(m *team.Member) bool { return m.CanVote() && !m.HasLentModel() && m.Match == team.OtherTable }
-	needsCopies, isNumber := onMeans && slices.ContainsFunc(v.Voters, couldLend), v.Self.Number != nil
 	switch {
 	case better > 0:
 		w.Verdict, found = api.Better, append(found, note.Better.With())
@@ -83,14 +85,10 @@ func (r *Result) worth(
 	default:
 		found = append(found, note.CannotTell.With())
 	}
-	isUnseen := func(m *team.Member) bool { return m.CanVote() && !m.HasLentModel() && m.Match < team.SameCentroids }
-	if onMeans && len(r.labelled()) < weight.MinRows && !v.IsFixed() && slices.ContainsFunc(v.Voters, isUnseen) {
-		found = append(found, note.OnCentroids.With("lend", needsCopies && !isNumber))
-	}
-	// Ask teammates to lend their models: cluster means hide the strengths of this node's model, so its vote counts too little.
-	if needsCopies && isNumber {
-		advice := note.AskToLend.With()
-		w.Advice, found = advice.Text, append(found, advice)
+	if unscored, ok := r.onlyOnCentroids(); ok && onMeans {
+		w.Advice = unscored.String()
+		w.Fix = unscored.Fix
+		found = append(found, unscored)
 	}
 	if choiceMatters := better < 0 || selfWeight >= 0.5; choiceMatters && v.For == "" {
 		w.Choice = wording.Choice().String()

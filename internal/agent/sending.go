@@ -1,0 +1,52 @@
+package agent
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"caucus/internal/settings"
+	"caucus/internal/terminal"
+	"caucus/ml/train"
+)
+
+// applySendRows sets d.SendsRows if --send-rows applies. If the node cannot send, stating the setting is an error, and a
+// saved one gets a note.
+func (h *Host) applySendRows(ctx context.Context, d *draft, wanted spec) error {
+	d.SendsRows = false
+	if !wanted.SendRows {
+		return nil
+	}
+	if d.Here {
+		h.note(d, "no rows are sent, since your node predicts locally (--here)")
+		return nil
+	}
+	err := d.checkSendRows(ctx)
+	switch {
+	case err == nil:
+		d.SendsRows = true
+		d.Withheld = slices.Concat(wanted.Ignore, []string{wanted.ID, wanted.Person})
+	case wanted.given.Has(settings.SendRows):
+		return terminal.UsageError("your rows cannot be sent: %w. Omit --send-rows", err)
+	default:
+		h.note(d, fmt.Sprintf("no rows are sent: %v", err))
+	}
+	return nil
+}
+
+// checkSendRows returns why d's training rows cannot, or must not, be used to score teammates.
+func (d *draft) checkSendRows(ctx context.Context) error {
+	hasOwnVotes := train.IsFittedOn(d.Model, d.Table) || d.parent.heldOut != nil
+	switch {
+	case d.Model.Card().IsImageModel():
+		return errors.New("they are images")
+	case d.HiddenTest.Taken != nil:
+		return errors.New("they are the table that your whole class has")
+	case d.Table == nil:
+		return errors.New("this node has no training table")
+	case !hasOwnVotes:
+		return errors.New("this node cannot cross-validate its model, so it has no score to compare the team with")
+	}
+	return d.request.CheckSample(ctx)
+}

@@ -1,0 +1,180 @@
+package evaluate
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"maps"
+	"math"
+	"os"
+	"slices"
+	"sync"
+	"time"
+
+	"caucus/cluster"
+	"caucus/cluster/identity"
+	"caucus/cluster/session"
+	"caucus/ml"
+	"caucus/node/api"
+	"caucus/node/team"
+	"caucus/node/vote/weight"
+)
+
+const (
+	gainsFile   = "gains.json" // in the state directory: the teammates' last reports; since format 11
+	gainTimeout = 2 * time.Second
+)
+
+// topicGain asks a member for its api.Gain. Only a user's request does, so an idle team sends nothing. An empty reply, or
+// the error of a release without the topic, means that the member does not report.
+var topicGain = cluster.Topic{Name: "gain", Request: cluster.SingleItem(api.SentNothing), Reply: countGains}
+
+func countGains(_ context.Context, body []byte) (string, int) {
+	if len(body) == 0 {
+		return api.SentNothing, 0
+	}
+	return api.SentGains, 1
+}
+
+// gains exchanges the members' own reports on whether the team helps them. They are only shown.
+type gains struct {
+	team    *team.Team
+	reports bool // this node does
+
+	mu   sync.Mutex
+	last map[identity.ID]api.Gain
+}
+
+func startGains(t *team.Team, reports bool) *gains {
+	g := &gains{team: t, reports: reports}
+	text, _ := os.ReadFile(t.Folder.Path(gainsFile)) // most nodes have none
+	if json.Unmarshal(text, &g.last) != nil || g.last == nil {
+		g.last = map[identity.ID]api.Gain{}
+	}
+	t.Cluster.Handle(topicGain, g.answer)
+	return g
+}
+
+func (g *gains) answer(ctx context.Context, _ identity.ID, _ []byte) ([]byte, error) {
+	if !g.reports {
+		return nil, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, gainTimeout/2)
+	defer cancel()
+	own := g.own(g.team.Await(ctx, func(v *team.View) bool { return v.Measured }))
+	if own.Verdict == "" {
+		return nil, nil
+	}
+	return json.Marshal(own)
+}
+
+// own returns what this node reports, without its name. That is the zero value if it does not.
+func (g *gains) own(v *team.View) api.Gain {
+	w := v.OwnValidation.Worth
+	if !g.reports || v.Role == api.Student || w.Rows < max(weight.MinRows, v.Self.Least) {
+		return api.Gain{}
+	}
+	round := func(accuracy float64) float64 { return math.Round(100*accuracy) / 100 }
+	if w.Number {
+		round = func(mae float64) float64 { return ml.RoundSignificant(mae, 2) }
+	}
+	own := api.Gain{Verdict: w.Verdict, Rows: w.Rows, Alone: round(w.Alone), Together: round(w.Together), Number: w.Number}
+	if own.Verdict != direction(own) {
+		own.Verdict = api.Unknown
+	}
+	return own
+}
+
+// direction returns the only verdict that the figures of g can support.
+func direction(g api.Gain) string {
+	switch {
+	case g.Alone == g.Together:
+		return api.Unknown
+	case (g.Together > g.Alone) != g.Number:
+		return api.Better
+	}
+	return api.Worse
+}
+
+// collect returns api.Evaluation.Gains. Students ask nobody, since their requests would pass the teacher's tunnel.
+func (g *gains) collect(ctx context.Context) []api.Gain {
+	v := g.team.CurrentView()
+	if v.Role == api.Student || v.IsAlone {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, gainTimeout)
+	defer cancel()
+	members := slices.DeleteFunc(v.Known(), func(m *team.Member) bool { return m.OtherTask != "" })
+	all := make([]api.Gain, len(members))
+	var asking sync.WaitGroup
+	for i, m := range members {
+		asking.Go(func() {
+			all[i] = g.of(ctx, v, m)
+			all[i].Name = m.Name
+		})
+	}
+	asking.Wait()
+	if !slices.ContainsFunc(all, func(one api.Gain) bool { return one.Verdict != "" }) {
+		return nil
+	}
+	slices.SortFunc(all, func(a, b api.Gain) int { return cmp.Compare(a.Name, b.Name) })
+	return all
+}
+
+// of returns a member's report, or its last one if it does not answer.
+func (g *gains) of(ctx context.Context, v *team.View, m *team.Member) api.Gain {
+	if m.ID == v.Self.ID {
+		return g.own(v)
+	}
+	if m.Online {
+		reply, err := g.team.Cluster.Ask(ctx, m.ID, topicGain, nil)
+		if err == nil || session.IsFromPeer(err) {
+			gain := decodeGain(reply, v.Self.Number != nil)
+			g.remember(m.ID, gain)
+			return gain
+		}
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	gain := g.last[m.ID]
+	if gain.Number != (v.Self.Number != nil) { // this node has changed its task since
+		gain = api.Gain{}
+	}
+	gain.Offline = true
+	return gain
+}
+
+// decodeGain reads a teammate's reply. It returns the zero value unless that is a possible report.
+func decodeGain(reply []byte, isNumber bool) api.Gain {
+	const maxBytes, maxRows, maxMAE = 1000, 1e9, 1e30
+	var g api.Gain
+	if len(reply) > maxBytes || json.Unmarshal(reply, &g) != nil || g.Number != isNumber {
+		return api.Gain{}
+	}
+	maxScore := 1.0
+	if isNumber {
+		maxScore = maxMAE
+	}
+	hasScores := min(g.Alone, g.Together) >= 0 && max(g.Alone, g.Together) <= maxScore
+	hasRows := g.Rows >= weight.MinRows && g.Rows <= maxRows
+	hasVerdict := g.Verdict == api.Unknown || g.Verdict == direction(g)
+	if !hasScores || !hasRows || !hasVerdict {
+		return api.Gain{}
+	}
+	return api.Gain{Verdict: g.Verdict, Rows: g.Rows, Alone: g.Alone, Together: g.Together, Number: isNumber}
+}
+
+// remember saves a member's report for the time when it is offline.
+func (g *gains) remember(id identity.ID, gain api.Gain) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.last[id] == gain {
+		return
+	}
+	g.last[id] = gain
+	maps.DeleteFunc(g.last, func(id identity.ID, _ api.Gain) bool { return !g.team.IsKnownMember(id) })
+	text, _ := json.Marshal(g.last) // cannot fail: all numbers are finite
+	if err := g.team.Folder.WriteOrRetry(gainsFile, text); err != nil {
+		g.team.Log.Warn("cannot save the teammates' scores; this is retried", "error", err)
+	}
+}

@@ -1,0 +1,79 @@
+package validation
+
+import (
+	"slices"
+
+	"caucus/internal/phrase"
+	"caucus/node/note"
+	"caucus/node/team"
+	"caucus/node/vote"
+)
+
+// The sample is the part of Evidence.Table that teammates with other tables have predicted (--send-rows). It takes the
+// place of the centroids. It is not among the labelled rows, which count as evidence against this node's own table.
+
+// NeedsSample reports whether m can be scored on this node's rows only if it gets them, and may get them.
+func NeedsSample(v *team.View, m *team.Member) bool {
+	if !m.CanVote() || m.ID == v.Self.ID || m.Lends || m.HasLentModel() {
+		return false
+	}
+	if m.Asks != "" || v.IsShutOut(m) {
+		return false
+	}
+	if m.MaxRows > 0 { // as of a language model, whose requests cost money
+		return false
+	}
+	origin := OriginOnTrainingRows(m)
+	return origin == vote.OtherRows || origin == vote.Unchecked
+}
+
+// sampleOf returns the sampled ones of some table rows.
+func sampleOf(table []Row) (sample []Row) {
+	for _, row := range table {
+		if row.IsSampled {
+			sample = append(sample, row)
+		}
+	}
+	return sample
+}
+
+// mostVoted returns the table rows that have the most voters: the sample if there is one, and otherwise all.
+func mostVoted(table []Row) []Row {
+	if sample := sampleOf(table); sample != nil {
+		return sample
+	}
+	return table
+}
+
+// coversSample reports whether a voter has answered most of the sample, without having been trained on it.
+func coversSample(sample []Row, voter int, credibility Credibility) bool {
+	fair := 0
+	for _, row := range sample {
+		b := row.Votes[voter]
+		if b.Abstain != NoVote.Abstain && credibility.origin(b.Origin).Allows(vote.JoinEnsemble) {
+			fair++
+		}
+	}
+	return 2*fair > len(sample)
+}
+
+// onlyOnCentroids names the teammates that keep this node from measuring the ensemble on real rows, with the remedy if
+// that works for all of them. ok is false if there are none, or the user can do nothing and expects nothing.
+func (r *Result) onlyOnCentroids() (_ note.Note, ok bool) {
+	v, sample := r.View, sampleOf(r.Table)
+	var unscored []*team.Member
+	var names []string
+	for j, m := range v.Voters {
+		hasOtherTable := m.CanVote() && m.Match < team.SameCentroids
+		if hasOtherTable && !m.Lends && !m.HasLentModel() && !coversSample(sample, j, r.credibility[j]) {
+			unscored = append(unscored, m)
+			names = append(names, m.Name)
+		}
+	}
+	found := note.OnCentroids.With("members", phrase.NamesAnd(names))
+	if names == nil || r.Remedy == nil {
+		return found, names != nil
+	}
+	isBeyondRemedy := func(m *team.Member) bool { return OriginOnTrainingRows(m) != vote.OtherRows || !NeedsSample(v, m) }
+	return found.WithFix(*r.Remedy), !slices.ContainsFunc(unscored, isBeyondRemedy)
+}
