@@ -46,6 +46,7 @@ type childStarted struct {
 
 	RareLabels string `json:"rare_labels,omitempty"`
 	InCopy     string `json:"in_copy,omitempty"`
+	InSample   string `json:"in_sample,omitempty"` // what follows from --send-rows, if rows are sent
 
 	Units []int32 `json:"units,omitempty"` // the group of each row, for grouped cross-validation
 
@@ -270,6 +271,9 @@ func (n *notebook) announce(ctx context.Context) error {
 		started.ByPolicy = p.config.Policy.CheckModel() != nil
 	} else if p.config.LentFile != nil {
 		started.InCopy = p.config.LentFileDisclosure()
+	}
+	if p.config.SendsRows {
+		started.InSample = privacy.SampleDisclosure
 	}
 	return json.NewEncoder(terminal.Data(os.Stdout)).Encode(started)
 }

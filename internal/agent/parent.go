@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"sync"
 	"time"
 
@@ -41,11 +42,27 @@ type fromParent struct {
 	persons []int32    // the person of each row, counted from 1; nil unless the user has stated them
 	file    []byte     // an exported model file that predicts like the parent's model
 
+	idFeatures []int // see idFeaturesVariable
+
 	person    string   // the setting that persons belong to
 	lentCount int      // the number of rows whose predictions are lent
 	lentParts [][]byte // those rows, in batches of JSON, which is smaller than parsed rows
 
 	heldOut func() <-chan heldout.ExternalVotes // delivers the out-of-fold predictions to one node; may be nil
+}
+
+// idFeaturesVariable has a JSON list of the indexes of the features whose values are the ids or the persons. The settings
+// may not name those. It is no flag, since a parent may run an earlier binary, which would refuse that.
+const idFeaturesVariable = "CAUCUS_CHILD_ID_FEATURES"
+
+// idFeatureNames returns the names of the features that the parent has found to be the ids or the persons.
+func (p fromParent) idFeatureNames(card ml.Card) (names []string) {
+	for j, column := range card.Columns {
+		if slices.Contains(p.idFeatures, j) {
+			names = append(names, column.Name)
+		}
+	}
+	return names
 }
 
 func (p fromParent) lends() bool { return p.file != nil || p.lentCount > 0 }
@@ -62,6 +79,9 @@ func (s Parent) read(stdin *bufio.Reader) (p fromParent, err error) {
 		return json.Unmarshal(text, to)
 	}
 	err = cmp.Or(line(s.Rows, &p.rows), line(s.Answers, &p.answers), line(s.IDs, &p.ids), line(s.Persons, &p.persons), line(s.File, &p.file))
+	if list := os.Getenv(idFeaturesVariable); err == nil && list != "" {
+		err = json.Unmarshal([]byte(list), &p.idFeatures)
+	}
 	if err == nil && s.IDs && len(p.ids) != len(p.rows) {
 		err = fmt.Errorf("there are %d rows, but %d ids", len(p.rows), len(p.ids))
 	}

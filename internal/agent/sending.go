@@ -22,11 +22,11 @@ func (h *Host) applySendRows(ctx context.Context, d *draft, wanted spec) error {
 		h.note(d, "no rows are sent, since your node predicts locally (--here)")
 		return nil
 	}
-	err := d.checkSendRows(ctx)
+	err := d.checkSendRows(ctx, wanted)
 	switch {
 	case err == nil:
 		d.SendsRows = true
-		d.Withheld = slices.Concat(wanted.Ignore, []string{wanted.ID, wanted.Person})
+		d.Withheld = slices.Concat(wanted.Ignore, []string{wanted.ID, wanted.Person}, d.parent.idFeatureNames(d.Model.Card()))
 	case wanted.given.Has(settings.SendRows):
 		return terminal.UsageError("your rows cannot be sent: %w. Omit --send-rows", err)
 	default:
@@ -36,7 +36,7 @@ func (h *Host) applySendRows(ctx context.Context, d *draft, wanted spec) error {
 }
 
 // checkSendRows returns why d's training rows cannot, or must not, be used to score teammates.
-func (d *draft) checkSendRows(ctx context.Context) error {
+func (d *draft) checkSendRows(ctx context.Context, wanted spec) error {
 	hasOwnVotes := train.IsFittedOn(d.Model, d.Table) || d.parent.heldOut != nil
 	switch {
 	case d.Model.Card().IsImageModel():
@@ -45,6 +45,8 @@ func (d *draft) checkSendRows(ctx context.Context) error {
 		return errors.New("they are the table that your whole class has")
 	case d.Table == nil:
 		return errors.New("this node has no training table")
+	case d.lacksPersons && wanted.Person == settings.UnnamedPersons:
+		return errors.New("an earlier call had person=, and without it a feature with their ids cannot be left blank")
 	case !hasOwnVotes:
 		return errors.New("this node cannot cross-validate its model, so it has no score to compare the team with")
 	}

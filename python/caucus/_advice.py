@@ -15,6 +15,8 @@ PLAIN = {"--lend=false": "lend=False", "--lend": "lend=True"}
 PLAIN |= {"--feature-names": "columns=", "--label-names": "labels=", "--data": "X and y"}
 PLAIN |= {"--allow-guessing": "allow_guessing=True", "--with=": "with_=[]", "--with": "with_="}
 PLAIN |= {"--person=": 'person=""', "--live": "live=True", "--weights": "weights="}
+PLAIN |= {"caucus set --send-rows=false": "node.set(send_rows=False)", "--send-rows=false": "send_rows=False"}
+PLAIN |= {"caucus set --send-rows": "node.set(send_rows=True)", "--send-rows": "send_rows=True"}
 WITH_VALUE = "for|as|tunnel|public-url|listen|groups|labels-from|name|yes|id|trust|person|threshold"
 FLAG = re.compile(rf'(?<![\w-])(?:{"|".join(PLAIN)}|--({WITH_VALUE})(?: ("[^"]*"|[\w:/.@,-]*\w))?)(?![\w-])')
 TERMINAL_ONLY = re.compile(r" [^.?]*--upstream[^.]*--join\.")

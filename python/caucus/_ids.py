@@ -60,6 +60,15 @@ def without_unused_id(model: Any, X: Any, name: str) -> Any:
     return select(X, [other for other in names if other != name]) if is_unused and name in names else X
 
 
+def features_with(ids: Sequence[str], rows: Sequence[Sequence[Any]]) -> list[int]:
+    """Return the indexes of the features whose value in each row is the id of that row."""
+    def is_id(cell: Any, id: str) -> bool:
+        return ("" if cell is None else word(cell).strip()) == id.strip()
+
+    features = range(len(rows[0]) if rows else 0)
+    return [j for j in features if all(is_id(row[j], id) for row, id in zip(rows, ids))]
+
+
 def sample_indexes(count: int, step: int, ids: Sequence[str] | None) -> Sequence[int]:
     """Return the indexes of one in step rows.
 

@@ -114,7 +114,9 @@ class Node(contextlib.AbstractContextManager):
         """A dict that compares the ensemble with this node's model, on this node's rows. "text" sums it up."""
         too_old = {"state": "not measured", "text": "This node is too old to evaluate its team: update Caucus there."}
         worth = self.ask("/weights").get("worth", too_old)
-        return {**worth, "text": in_python(worth["text"])}
+        if "fix" in worth:
+            worth["fix"]["text"] = in_python(worth["fix"]["text"])
+        return worth | {key: in_python(worth[key]) for key in ("text", "advice") if key in worth}
 
     @property
     def members(self):
@@ -140,6 +142,8 @@ class Node(contextlib.AbstractContextManager):
             The reply of `/evaluate`, which prints as a table. "joint" has the ensemble's scores, "members" each
             member's, and "board" the leaderboard of the team's hidden test, if there is one.
             Its `to_frame()` returns a DataFrame, and gives the notes as a warning.
+            If members have `send_rows`, "gains" has the scores that they report for their own rows, alone and
+            together. They print as a second table, and `gains_frame()` returns them as a DataFrame.
         """
         question = None if X is None and y is None else question_of(X, y, self.ask("/card"))
         query = {"for": for_ or ""}
@@ -166,7 +170,8 @@ class Node(contextlib.AbstractContextManager):
         ----------
         **settings
             `here`, `members_only`, `groups`, `drop`, `person`, `weights`, `trust`, `for_` and `labels_from` are
-            saved for the next `share` with the same `name` argument. A new `name` and `lend=False` last until then.
+            saved for the next `share` with the same `name` argument.
+            A new `name`, `send_rows` and `lend=False` last until then.
             A list or dict replaces the earlier one, and an empty one clears it.
             A name in `drop` that is no feature gives a warning, or an error if it looks like a misspelled one.
 
@@ -181,8 +186,12 @@ class Node(contextlib.AbstractContextManager):
             raise RuntimeError(before["fixed"] or "this node is too old for set(): update Caucus there")
         if request:
             now = json.loads(self._request("/settings?lasting=true", json.dumps(request).encode(), None, "", "PATCH"))
+        disclosure = now["switches"].get("send-rows")  # a note repeats it while rows are sent
+        if request.get("send-rows"):
+            print(disclosure)
         for note in notes_of(now):
-            if note.is_warning and note not in notes_of(before):
+            is_disclosure = disclosure and note.text.startswith(disclosure)
+            if note.is_warning and not is_disclosure and note not in notes_of(before):
                 warnings.warn(note.text, stacklevel=2)
         self.name = now["settings"]["name"]
         return keywords_of(now["settings"])

@@ -11,8 +11,8 @@ from ._table import count_of
 MIN_PERSONS = 5
 
 
-def person_codes(X: Any, person: Any) -> list[int]:
-    """Return the person of each row of X, counted from 1."""
+def person_ids(X: Any, person: Any) -> list[str]:
+    """Return the id of the person in each row of X."""
     ids = find_ids(X, person) if isinstance(person, str) else _in_order_of(X, person)
     if ids is None:
         raise ValueError(f'X has no column or index "{person}". Pass its values instead: person=table["{person}"]')
@@ -20,6 +20,11 @@ def person_codes(X: Any, person: Any) -> list[int]:
         raise ValueError(f"X has {count_of(X)} rows, but person has {len(ids)}. Pass one id for each row of X")
     if "" in ids:
         raise ValueError(f"person is missing in {ids.count('')} of the rows. Fill it in")
+    return ids
+
+
+def person_codes(ids: list[str]) -> list[int]:
+    """Return the person of each row, counted from 1."""
     codes = {text: code for code, text in enumerate(dict.fromkeys(ids), 1)}
     if len(codes) < MIN_PERSONS:
         raise ValueError(f"cross-validation needs {MIN_PERSONS} persons, but person has {len(codes)}")

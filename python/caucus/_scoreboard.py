@@ -2,18 +2,21 @@
 
 import csv
 import io
+from collections.abc import Sequence
 from html import escape
 from typing import Any
 
 from ._advice import CONTROL, in_python, notes_of, warn_each_time
 from ._answers import answers_of
 from ._cells import names_of, rows_of, word
-from ._fixes import with_fix
+from ._fixes import SENTENCES, with_fix
 from ._ids import ids_in_index
 
 # codes of findings
-NEEDS_NEW_ROWS = {"too_good", "leak", "lacks_column", "other_values", "knows_part", "not_asked", "few_in_common"}
+NEEDS_NEW_ROWS = {"too_good", "leak", "lacks_column", "other_values", "knows_part", "few_in_common"}
 NEW_ROWS = "To evaluate on new rows: node.evaluate(X_new, y_new)"
+FOR_UNSCORED = {"send_rows", "ask_to_lend"}  # codes of advice
+GAINS_TITLE = "Each member on its own rows, as it reports:"
 ANSWER = "true target value"
 # A notebook shows the columns of the terminal, and these optional ones, by their titles in the reply.
 TITLES = {"right, with decimal", "AUC", "weight"}
@@ -41,6 +44,20 @@ class Scoreboard(dict[str, Any]):
         lines = _board_scores(self["board"]) if self._shows_board() else _scores(self)
         return pandas.DataFrame(lines, columns=None if lines else ["name"]).set_index("name")
 
+    def gains_frame(self) -> Any:
+        """Return the members' own reports as a DataFrame, indexed by name. It is empty if nobody reports.
+
+        "alone" and "together" are the accuracy or the MAE. They are NaN for a member that does not report.
+        """
+        import pandas
+
+        lines = []
+        for gain in self.get("gains", []):
+            report = gain if "verdict" in gain else {"name": gain["name"], "rows": 0}
+            lines.append({**report, "offline": gain.get("offline", False)})
+        frame = pandas.DataFrame(lines, columns=["name", "rows", "alone", "together", "verdict", "offline"])
+        return frame.set_index("name").astype({"alone": float, "together": float})
+
     def _shows_board(self) -> bool:
         """Return whether the team has a test, and that is not just the file of some teammate."""
         return "board" in self and bool(self["board"].get("is_main") or not self["joint"].get("counted"))
@@ -59,13 +76,14 @@ class Scoreboard(dict[str, Any]):
         lines = [[_line_label(line), *(line["text"].get(title, "") for title in titles)] for line in cells["lines"]]
         return [["name", *(labels.get(title, title) for title in titles)], *lines]
 
-    def _notes(self, with_hints: bool = True) -> list[str]:
+    def _notes(self, with_hints: bool = True, after_remarks: Sequence[str] = ()) -> list[str]:
         if self._shows_board():
             note = self["board"].get("note")
             return [in_python(f"Note: {note}.")] if note else []
         remarks = [in_python(f"{m['name']}: {m['note']}.") for m in self["members"] or [] if "note" in m]
         notes = notes_of(self)
         hints = [f"Hint: {note.text}" for note in notes if with_hints and not note.is_warning]
+        remarks += after_remarks
         return remarks + [f"Note: {note.text}" for note in notes if note.is_warning] + hints[:1]
 
     def _sentences(self) -> list[str]:
@@ -77,21 +95,41 @@ class Scoreboard(dict[str, Any]):
         for fix in self.get("advice", []):
             verdict = with_fix(verdict, fix)
         said = [in_python(sentence) for sentence in (self.get("about"), verdict) if sentence]
-        return said + self._notes() + [NEW_ROWS] * needs_rows
+        remedies = [SENTENCES[fix["code"]] for fix in self.get("advice", []) if fix["code"] in FOR_UNSCORED]
+        return said + self._notes(after_remarks=remedies) + [NEW_ROWS] * needs_rows
+
+    def _gains_table(self) -> list[list[str]]:
+        """Return the members' own reports as text, with headings in the case of the leaderboard's."""
+        if self._shows_board() or "gains" not in self.get("cells", {}):
+            return []
+        headings, *rows = self["cells"]["gains"]
+        return [[heading.lower().replace("mae", "MAE") for heading in headings], *rows]
 
     def __repr__(self) -> str:
-        table = self._table()
-        widths = [max(map(len, column)) for column in zip(*table)]
-        lines = ["   ".join(cell.ljust(width) for cell, width in zip(row, widths)).rstrip() for row in table]
-        return "\n".join([CONTROL.sub("", line) for line in lines] + self._sentences())
+        lines = _text_lines(self._table()) + self._sentences()
+        if gains := self._gains_table():
+            lines += ["", GAINS_TITLE, *_text_lines(gains)]
+        return "\n".join(lines)
 
     def _repr_html_(self) -> str:
-        table = self._table()
-        rows = [
-            "<tr>" + "".join(f"<{tag}>{escape(cell)}</{tag}>" for cell in row) + "</tr>"
-            for tag, row in zip(["th"] + ["td"] * len(table), table)
-        ]
-        return f"<table>{''.join(rows)}</table>" + "".join(f"<p>{escape(text)}</p>" for text in self._sentences())
+        html = _html_table(self._table()) + "".join(f"<p>{escape(text)}</p>" for text in self._sentences())
+        if gains := self._gains_table():
+            html += f"<p>{GAINS_TITLE}</p>{_html_table(gains)}"
+        return html
+
+
+def _text_lines(table: list[list[str]]) -> list[str]:
+    widths = [max(map(len, column)) for column in zip(*table)]
+    lines = ["   ".join(cell.ljust(width) for cell, width in zip(row, widths)).rstrip() for row in table]
+    return [CONTROL.sub("", line) for line in lines]
+
+
+def _html_table(table: list[list[str]]) -> str:
+    rows = [
+        "<tr>" + "".join(f"<{tag}>{escape(cell)}</{tag}>" for cell in row) + "</tr>"
+        for tag, row in zip(["th"] + ["td"] * len(table), table)
+    ]
+    return f"<table>{''.join(rows)}</table>"
 
 
 def _line_label(line: dict[str, Any]) -> str:

@@ -9,7 +9,7 @@ from ._copies import with_flag
 from ._overrule import trust_flag, weights_flag
 
 LISTS = "drop", "labels-from", "trust", "weights"
-CHANGEABLE = *LISTS, "person", "groups", "here", "members-only", "for", "lend", "name"
+CHANGEABLE = *LISTS, "person", "groups", "here", "members-only", "for", "lend", "send-rows", "name"
 
 
 def setting_name(keyword: str) -> str:

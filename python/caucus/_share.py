@@ -1,6 +1,7 @@
 """Starts a node for a fitted model."""
 
 import base64
+import json
 import os
 import warnings
 from typing import Any
@@ -11,12 +12,12 @@ from ._copies import LentRows, await_copies, is_table, paths_of, tell_holders, w
 from ._drift import check_prepare
 from ._held_out import HeldOut
 from ._huggingface import PLACEHOLDER_TEXTS, Pipeline, TextPipeline, adapt
-from ._ids import pick, training_ids, without_unused_id
+from ._ids import features_with, pick, training_ids, without_unused_id
 from ._lend import CHOOSE, NotLentError
 from ._model import Model
 from ._node import Node, shared
 from ._overrule import trust_flag, version_of, weights_flag
-from ._persons import person_codes
+from ._persons import person_codes, person_ids
 from ._pictures import PictureModel, are_pictures
 from ._rare import facts_if_missed, low_recall_warning
 from ._secrets import Secret
@@ -35,7 +36,7 @@ def share(
     model, X=None, y=None, *, prepare=None, join=None, name=None, columns=None, labels=None, test=None, lend=False,
     here: bool | None = None, members_only: bool | None = None, held_out: Any = None, with_: Any = None,
     id: str | None = None, rowwise: bool | None = None, weights: Any = None, trust: Any = None, person: Any = None,
-    **settings,
+    send_rows: bool | None = None, **settings,
 ):
     """Serve a fitted model as a member of a team, until the node is closed or Python exits.
 
@@ -49,8 +50,8 @@ def share(
         For images, a function that takes one PIL image. Or a Hugging Face pipeline that classifies texts or images.
         Share it again after a new `fit`, which updates neither its score nor its lent copy.
     X : DataFrame, array, sparse matrix, list or path, optional
-        The training rows. They stay on this machine. Teammates get the model card (features, ranges and classes)
-        and centroids of groups of rows; `groups=0` sends no centroids.
+        The training rows. Without `send_rows`, they stay on this machine. Teammates get the model card (features,
+        ranges and classes) and centroids of groups of rows; `groups=0` sends no centroids.
         For images, a folder with one subfolder per class, or None.
     y : array-like, optional
         The training targets.
@@ -104,6 +105,11 @@ def share(
         A person stays in one fold, and a centroid has several. "" clears a saved value.
         Pass it in every call: a saved or invited name is looked up only among the model's features. If it is not there,
         `share` warns, shares no centroids or categories, and cannot keep a person in one fold.
+    send_rows : bool, optional
+        True scores the teammates on your own rows, which fits the weights better than centroids do. Present and later
+        members see the features of up to 1,000 rows of `X`, and your scores alone and together. No target is sent,
+        but they can often infer it by asking your model. The `id` and `person` columns are blank. It needs `y` and
+        out-of-fold predictions, and `here` overrides it.
     **settings
         `drop` is a list of private columns; a name that is no feature gives a warning.
         `groups` is the minimum number of rows per centroid, by default 5.
@@ -137,7 +143,8 @@ def share(
         person = person or None
     if person is not None and are_pictures(X):
         raise ValueError("images cannot be grouped by person: omit person")
-    persons = None if person is None else person_codes(X, person)
+    person_names = None if person is None else person_ids(X, person)
+    persons = person_names and person_codes(person_names)
     for column in id, person:
         if isinstance(column, str) and prepare is None:
             X = without_unused_id(model, X, column)
@@ -171,13 +178,15 @@ def share(
     persons = persons and pick(persons, voter.indexes)
     sent["persons"] = persons and pick(persons, voter.sample_indexes)
     sent["copy"] = base64.b64encode(copy).decode()
-    settings.update(here=here, members_only=members_only, id=id)
+    settings.update(here=here, members_only=members_only, id=id, send_rows=send_rows)
     with_ = paths_of(with_)
     settings.update(with_=with_flag(with_), child_lent_rows=lent_rows and lent_rows.count)
     flags = [f"--{setting_name(key)}={flag_value(value)}" for key, value in settings.items() if value is not None]
     flags = [Secret(flag) if flag.startswith("--join=") else flag for flag in flags]
     flags += [f"--child-{what}" for what, line in sent.items() if line]
-    child = Child(flags + ["--child-unnamed"] * unnamed + ["--child-held-out"] * bool(folds))
+    flags += ["--child-unnamed"] * unnamed + ["--child-held-out"] * bool(folds)
+    id_features = json.dumps(_id_features(voter, ids, person_names))
+    child = Child(flags, os.environ | {"CAUCUS_CHILD_ID_FEATURES": id_features})
     node = Node("", "", name, voter.values, child, server)
     node._folds = folds
     node.rowwise = voter.card.get("row_wise", False)
@@ -204,6 +213,14 @@ def share(
     return node
 
 
+def _id_features(voter: Model, *id_lists: list[str] | None) -> list[int]:
+    """Return the indexes of the features that have the ids or the persons, so that send_rows leaves them blank."""
+    found = []
+    for ids in filter(None, id_lists):
+        found += features_with(pick(pick(ids, voter.indexes), voter.sample_indexes), voter.sample)
+    return found
+
+
 def _tell(node: "Node", voter: Model, started: dict[str, Any], answers: bool, not_lent: str) -> None:
     """Say how the start went. People publish notebooks, so this shows no link."""
     card = node.ask("/card")
@@ -226,6 +243,8 @@ def _tell(node: "Node", voter: Model, started: dict[str, Any], answers: bool, no
     print(f"Leaderboard: node.evaluate(). Privacy report: !caucus privacy --node {node.url}")
     if "rare_labels" in started:
         print(started["rare_labels"])
+    if "in_sample" in started:
+        print(started["in_sample"])
     if "not_lent" in started:
         not_lent = in_python(started["not_lent"])
         not_lent += "" if answers or started.get("by_policy") else f". {CHOOSE}"

@@ -27,5 +27,6 @@ def share(
     weights: Mapping[str, float] | str | None = None,
     trust: Iterable[str] | str | None = None,
     person: Any = None,
+    send_rows: bool | None = None,
     **settings: object,
 ) -> Node: ...

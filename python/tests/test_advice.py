@@ -16,3 +16,16 @@ from caucus._advice import in_python
 )
 def test_caucus_set_becomes_a_call(flags: str, call: str) -> None:
     assert in_python(f"Add --lend, or: caucus set {flags} --node localhost:5001") == f"Add lend=True, or: {call}"
+
+
+@pytest.mark.parametrize(
+    ("flags", "call"),
+    [
+        ("caucus set --send-rows", "node.set(send_rows=True)"),
+        ("caucus set --send-rows=false", "node.set(send_rows=False)"),
+        ("--send-rows", "send_rows=True"),
+        ("--send-rows=false", "send_rows=False"),
+    ],
+)
+def test_send_rows_becomes_an_argument(flags: str, call: str) -> None:
+    assert in_python(f"Try: {flags}. Or not ({flags})") == f"Try: {call}. Or not ({call})"
