@@ -32,6 +32,27 @@ func TestReportOmitsRowDataAndEscapesNames(t *testing.T) {
 	}
 }
 
+func TestReportShowsGainsBelowLeaderboard(t *testing.T) {
+	score := api.Score{Name: "north", Counted: 300, Accuracy: 0.84}
+	e := api.Evaluation{Joint: score, Members: []api.Score{score}}
+	page, err := report.Page(e, report.Columns{}, "", time.Time{})
+	if err != nil || strings.Contains(string(page), "TOGETHER") {
+		t.Errorf("without gains: %v\n%s", err, page)
+	}
+
+	e.Gains = []api.Gain{{Name: "north", Verdict: api.Better, Rows: 300, Alone: 0.84, Together: 0.88}, {Name: "<b>west"}}
+	page, err = report.Page(e, report.Columns{}, "", time.Time{})
+	_, below, _ := strings.Cut(string(page), "</table>")
+	for _, want := range []string{
+		"<th>north</th><td>300</td><td>84%</td><td>88%</td><td>better</td>",
+		"<th>&lt;b&gt;west</th><td>-</td><td>-</td><td>-</td><td>does not report</td>",
+	} {
+		if err != nil || !strings.Contains(below, want) {
+			t.Errorf("it lacks %s: %v\n%s", want, err, below)
+		}
+	}
+}
+
 func TestDisplayLabelsAreAddedToOlderNodesCells(t *testing.T) {
 	member := api.Score{Name: "together", Counted: 10, Accuracy: 0.7, Counts: 0.5, CountsAnyone: new(0.4)}
 	e := api.Evaluation{

@@ -9,7 +9,9 @@ import { term } from "./terms.js";
  */
 
 const leastSpan = 0.2; // of the axis, as a share of the highest score, so that a tiny difference looks tiny
-const margin = 0.06; // beside the outermost dots, as a share of the axis
+const margin = 0.04; // for the outermost labels, as a share of the width
+const tolerance = 1e-6; // in steps; a score on a tick needs no further one
+const shortNumber = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
 
 /**
  * gainsChart draws the gains of a reply of /evaluate.
@@ -53,13 +55,13 @@ export const chartTitle = (title, ...about) =>
  * @param {unknown[]} members texts or elements
  */
 export function addFootRow(chart, reason, members) {
-  const items = members.map((member, i) => [i > 0 && ", ", el("bdi", null, member)]);
+  const items = members.map((member, i) => [el("span", null, el("bdi", null, member), i < members.length - 1 && ","), " "]);
   const colspan = chart.rows[0].cells.length - 1;
   chart.createTFoot().append(el("tr", null, el("th", { scope: "row" }, reason), el("td", { colspan }, items)));
 }
 
 /**
- * scaleFor returns an axis that has room for some scores. Dots need no zero, unlike bars.
+ * scaleFor returns an axis between the round numbers around some scores. Dots need no zero, unlike bars.
  * @param {number[]} scores
  * @param {boolean} isNumber
  * @returns {Scale}
@@ -67,18 +69,16 @@ export function addFootRow(chart, reason, members) {
 function scaleFor(scores, isNumber) {
   const highest = Math.max(...scores, 0) || 1;
   const lowest = Math.min(...scores, highest * (1 - leastSpan));
-  const room = margin * (highest - lowest);
-  const low = lowest - room;
-  const high = highest + room;
+  const [first, second] = roundTicks(lowest, highest);
+  const step = second - first;
+  const from = Math.floor(lowest / step + tolerance);
+  const steps = Math.ceil(highest / step - tolerance) - from;
   /** @param {number} score */
-  const placeOf = (score) => (score - low) / (high - low);
-  /** @type {(score: number) => string} */
-  const text = isNumber ? shortNumber.format : percent;
-  const values = roundTicks(Math.max(low, 0), isNumber ? high : Math.min(high, 1));
-  return { place: placeOf, ticks: values.map((value) => ({ text: text(value), place: placeOf(value) })) };
+  const placeOf = (score) => margin + ((1 - 2 * margin) * (score / step - from)) / steps;
+  const ticks = Array.from({ length: steps + 1 }, (_, i) => (from + i) * step)
+    .map((score) => ({ text: isNumber ? shortNumber.format(score) : percent(score, 2), place: placeOf(score) }));
+  return { place: placeOf, ticks };
 }
-
-const shortNumber = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
 
 /** @param {Scale} scale */
 const axis = ({ ticks }) => el("span", null,

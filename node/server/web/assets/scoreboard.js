@@ -49,8 +49,9 @@ export const scoreboard = (reply) => [
 function charts(reply, moreNotes) {
   const notes = [...moreNotes, ...remarksOf(reply), ...notesOf(reply)];
   const hasScores = reply.joint.counted > 0;
+  const direction = reply.joint.number && " Lower is better.";
   return [
-    hasScores && el("div", null, chartTitle("Leaderboard", reply.about), scores(reply, shownTitles(reply.cells))),
+    hasScores && el("div", null, chartTitle("Leaderboard", reply.about, direction), scores(reply, shownTitles(reply.cells))),
     !hasScores && el("p", { class: "muted" }, reply.about),
     banner(warningsIn(notes)),
     reply.gains && gainsChart(reply.gains, reply.cells.gains),
@@ -85,7 +86,7 @@ const shownTitles = ({ columns }) => columns.filter((c) => c.title === "weight" 
 
 /**
  * scores lays out the cells of a reply as a table with bars. Members without a score share its last row.
- * @param {{cells: Cells, joint: {counted: number, number?: object}, anyone?: object}} reply
+ * @param {{cells: Cells, joint: {counted: number}, anyone?: object}} reply
  * @param {string[]} titles
  * @returns {HTMLElement}
  */
@@ -103,7 +104,7 @@ function scores({ cells, joint, anyone }, titles) {
   });
   const heads = cells.columns.filter(({ title }) => titles.includes(title)).map(({ title, label = title }) =>
     term(label[0].toUpperCase() + label.slice(1)));
-  const chart = table("Scores", ["Name", joint.number ? "Lower is better. Line: 95% CI" : "Line: 95% CI", ...heads], rows);
+  const chart = table("Scores", ["Name", "Line: 95%\u00a0CI", ...heads], rows);
   if (unscored.length > 0) {
     addFootRow(chart, "not scored", unscored.map(({ name, text }) => [name, el("small", null, ` (weight\u00a0${text.weight})`)]));
   }

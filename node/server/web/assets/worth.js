@@ -23,6 +23,10 @@ import { change, watchSetup } from "./settings.js";
 /** @type {Record<string, string>} by the node's verdict, or by its state until it has one */
 const answers = { better: "Yes.", worse: "No.", unknown: "Not clear.", measuring: "Not measured yet.", "not measured": "Not measured." };
 
+// The node rounds 62.5% to 62%, and the leaderboard below has its figures.
+const halfEven = { maximumFractionDigits: 0, roundingMode: "halfEven" };
+const wholeNumber = new Intl.NumberFormat("en", halfEven);
+
 const sendElsewhere = "To score teammates on your rows, let this node send them. This page cannot change its settings.";
 
 /** @type {import("./settings.js").Setup | undefined} it stays undefined if this page cannot change the node */
@@ -64,7 +68,7 @@ function reason(worth) {
 /** @param {Worth} worth */
 function figures({ rows = 0, alone = 0, together = 0, number: isNumber }) {
   /** @param {number} score */
-  const text = (score) => (isNumber ? rounded(score, score / 10) : `${(100 * score).toFixed(0)}%`);
+  const text = (score) => (isNumber ? rounded(score, score / 10) : `${wholeNumber.format(100 * score)}%`);
   const metric = isNumber ? "MAE" : "accuracy";
   return `On ${count(rows)} of your own rows: ${metric} ${text(alone)} for your model, ${text(together)} for the ensemble.`;
 }
@@ -84,7 +88,7 @@ function showAction() {
   } else if (advice.code === "ask_to_lend") {
     fill("action", el("p", null, sentences.ask_to_lend({})));
   } else if (!setup) {
-    fill("action", el("p", null, sendElsewhere));
+    fill("action", el("p", { class: "without-switches" }, sendElsewhere));
   } else {
     fill("action",
       el("button", { id: "send-rows", class: "primary", "aria-describedby": "send-rows-about", onclick: sendRows },
