@@ -28,7 +28,7 @@ func (h *Host) applySendRows(ctx context.Context, d *draft, wanted spec) error {
 		d.SendsRows = true
 		d.Withheld = slices.Concat(wanted.Ignore, []string{wanted.ID, wanted.Person}, d.parent.idFeatureNames(d.Model.Card()))
 	case wanted.given.Has(settings.SendRows):
-		return terminal.UsageError("your rows cannot be sent: %w. Omit --send-rows", err)
+		return terminal.UsageError("your rows cannot be sent: %w (--send-rows)", err)
 	default:
 		h.note(d, fmt.Sprintf("no rows are sent: %v", err))
 	}

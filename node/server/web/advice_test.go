@@ -108,7 +108,7 @@ func TestEachAdviceNamesControlsThatExist(t *testing.T) {
 	p.eval(`import("/advice.js").then((module) => { window.advice = module; })`)
 	p.wait("window.advice")
 	var codes []string
-	for _, code := range regexp.MustCompile(`Advice\{(?:Code: )?"(\w+)"`).FindAllStringSubmatch(readSources(t, "go")[catalogue], -1) {
+	for _, code := range regexp.MustCompile(`Advice\{\s*(?:Code: +)?"(\w+)"`).FindAllStringSubmatch(readSources(t, "go")[catalogue], -1) {
 		codes = append(codes, code[1])
 	}
 	slices.Sort(codes)

@@ -15,6 +15,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/train"
 	"caucus/node"
+	"caucus/node/privacy"
 )
 
 // saveImage writes the page into docs/images, as high as its content.
@@ -71,6 +72,16 @@ func saveNetwork(t *testing.T) {
 	p.savePart("#network-part", "network")
 }
 
+// saveScores shows the tab Scores of the smallest of three sites that send their rows.
+func saveScores(t *testing.T) {
+	sending := privacy.Switches{SendsRows: true}
+	nodes := startSites(t, false, site{"north", 40, sending}, site{"south", 120, sending}, site{"west", 400, sending})
+	p := open(t, nodes[0].WebUILink())
+	p.visit("test")
+	p.waitForGains(3)
+	p.savePart("section:has(#scores)", "scores")
+}
+
 // TestImages makes the screenshots of the manual, from Iris and made-up data. Run it with "make images".
 func TestImages(t *testing.T) {
 	t.Run("demo", func(t *testing.T) {
@@ -82,6 +93,7 @@ func TestImages(t *testing.T) {
 		p.saveImage("page")
 	})
 	t.Run("network", saveNetwork)
+	t.Run("scores", saveScores)
 	t.Run("class", func(t *testing.T) {
 		teacher := newPerson(t)
 		teacher.press("#welcome-data", kb.Enter)

@@ -216,6 +216,7 @@ func TestLargeCSVIsPredictedCompletely(t *testing.T) {
 func TestEvaluationShowsScoresAndConfusionMatrix(t *testing.T) {
 	p := open(t, startNodes(t, dataset.Iris(), 3)[0].WebUILink())
 	p.click("#to-test")
+	p.click("#test-title")
 	p.enter("#column", "kind")
 	p.choose("#test", "petal_length,petal_width,kind\n"+strings.Repeat("1.45,0.21,setosa\n4.41,1.32,versicolor\n4.42,1.33,virginica\n", 20))
 	p.see("#tested .headline", ".")

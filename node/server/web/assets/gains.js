@@ -25,13 +25,13 @@ export function gainsChart(gains, [, ...cells]) {
   const scale = scaleFor(reporting.flatMap(({ gain }) => [gain.alone, gain.together]), isNumber);
   const title = "Each member on its own rows";
   const heads = ["Name", axis(scale), dotted("alone", "Alone"), dotted("together", "Together"), "Rows", "Verdict"];
-  const chart = table(title, heads, reporting.map(({ gain, texts: [name, rows, alone, together, remark] }) => [
-    el("span", null, whole(name)),
+  const chart = table(title, heads, reporting.map(({ gain, texts: [name, rows, alone, together] }) => [
+    el("span", null, whole(name), gain.offline && el("small", { class: "muted" }, "offline")),
     dumbbell(gain, scale),
     alone,
     together,
     rows,
-    el("span", { class: "verdict", "data-verdict": gain.verdict }, remark),
+    el("span", { class: "verdict", "data-verdict": gain.verdict }, gain.verdict === "unknown" ? "not clear" : gain.verdict),
   ]));
   const silent = groupBy(members.filter(({ gain }) => !gain.verdict), ({ texts }) => texts.at(-1) ?? "");
   for (const [remark, same] of silent) addFootRow(chart, remark, same.map(({ gain }) => gain.name));
