@@ -10,7 +10,7 @@ CHECKOUT = OMP_NUM_THREADS=1 PYTHONPATH="$(CURDIR)/python" CAUCUS_BIN="$(or $(CA
 # $(call measure,PACKAGE,TEST) runs a benchmark in its folder, where go test shows what it prints.
 measure = go test -C $(1) -tags bench -timeout 1h -run '^$(2)$$'
 
-.PHONY: help up build docs wheel release test test-all test-python pretrained python-lock lint-python engines scoring interop interop-lock simulate fuzz faults many vet lint lint-page images joint owners contest peers peers-lock speed bench test-compose
+.PHONY: help up build docs wheel release test test-all test-python pretrained python-lock lint-python engines scoring interop interop-lock simulate fuzz faults many vet lint lint-page images joint owners helps contest peers peers-lock speed bench test-compose
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -108,8 +108,11 @@ images: ## take the screenshots of the web UI in docs/images again; needs Chromi
 joint: ## measure the ensemble's accuracy when members have different rows: make joint TABLES=FOLDER [FOR=anyone] [LEND=1]
 	go run ./bench/joint -for=$(FOR) -lend=$(or $(LEND),0) $(TABLES)
 
-owners: ## compare the ensemble with each owner's model on that owner's rows: make owners TABLES=FOLDER [LEND=1] [MAIL=1] [ROWS=30] [ALIKE=1] [SWAP=1]
-	go run ./bench/owners -lend=$(or $(LEND),0) -mail=$(or $(MAIL),0) -rows=$(or $(ROWS),300) -alike=$(or $(ALIKE),0) -swap=$(or $(SWAP),0) $(TABLES)
+owners: ## compare the ensemble with each owner's model on that owner's rows: make owners TABLES=FOLDER [LEND=1] [SEND=1] [MAIL=1] [ROWS=30] [ALIKE=1] [SWAP=1]
+	go run ./bench/owners -lend=$(or $(LEND),0) -send=$(or $(SEND),0) -mail=$(or $(MAIL),0) -rows=$(or $(ROWS),300) -alike=$(or $(ALIKE),0) -swap=$(or $(SWAP),0) $(TABLES)
+
+helps: ## measure when a team helps, for the table in the README: make helps RDATASETS=CLONE
+	go run ./bench/owners -helps $(RDATASETS)
 
 contest: build ## compare a competition team of notebooks with stacking joined on the id; needs scikit-learn and pandas: make contest TABLES=FOLDER [WITHOUT_ID=1]
 	PYTHONPATH=python CAUCUS_BIN="$(CURDIR)/bin/caucus" python3 bench/contest.py $(TABLES) $(if $(WITHOUT_ID),--without-id)

@@ -1,9 +1,11 @@
 // Command owners measures whether people are better off with their team than alone, with real nodes:
 //
-//	owners [-rows 300] [-alike] [-lend] [-mail] [-swap] FOLDER
+//	owners [-rows 300] [-alike] [-lend] [-send] [-mail] [-swap] FOLDER
+//	owners -helps RDATASETS
 //
 // FOLDER has tables called NAME.labels.csv or NAME.number.csv, also with .gz. Each has the columns owner and answer.
-// Every owner learns from half of its rows, and asks its own node about the other half.
+// Every owner learns from half of its rows, and asks its own node about the other half. RDATASETS is a clone of
+// Rdatasets: see helps.go.
 package main
 
 import (
@@ -68,7 +70,13 @@ func main() {
 	lend := flag.Bool("lend", false, "all lend their models")
 	mail := flag.Bool("mail", false, "the nodes never meet, but send files: with -lend their models, or else their predictions")
 	swap := flag.Bool("swap", false, "measure only how often swapped classes are found, on the tables with two classes")
+	send := flag.Bool("send", false, "all score their teammates on their real rows (--send-rows)")
+	helps := flag.Bool("helps", false, "measure only when a team helps, on the tables of a clone of Rdatasets")
 	flag.Parse()
+	if *helps {
+		measureHelps(flag.Arg(0))
+		return
+	}
 	files, _ := filepath.Glob(filepath.Join(flag.Arg(0), "*.*.csv*"))
 	if len(files) == 0 {
 		log.Fatal("usage: owners [flags] FOLDER, which has tables called NAME.labels.csv or NAME.number.csv")
@@ -84,7 +92,7 @@ func main() {
 		t := &table{name: parts[0], owners: ownersOf(teams.Read(file, "answer"), *alike)}
 		for seed := range uint64(splits) {
 			log.Printf("%s, split %d", t.name, seed+1)
-			t.measure(teams.Setup{Kinds: []string{"auto"}, As: parts[1], Lend: *lend}, *mail, seed, *maxRows, v)
+			t.measure(teams.Setup{Kinds: []string{"auto"}, As: parts[1], Lend: *lend, SendRows: *send}, *mail, seed, *maxRows, v)
 		}
 		tables = append(tables, t)
 	}

@@ -77,6 +77,16 @@ func (r Rows) Pick(indices []int) Rows {
 	return picked
 }
 
+// Without returns a copy of the rows without a column.
+func (r Rows) Without(name string) Rows {
+	k := r.Index(name)
+	rest := Rows{Names: slices.Concat(r.Names[:k], r.Names[k+1:])}
+	for _, row := range r.Cells {
+		rest.Cells = append(rest.Cells, slices.Concat(row[:k], row[k+1:]))
+	}
+	return rest
+}
+
 // Part returns the rows [from:to], without copying.
 func (r Rows) Part(from, to int) Rows { return Rows{r.Names, r.Cells[from:to]} }
 

@@ -27,6 +27,8 @@ type Setup struct {
 	As    string   // passed to dataset.Options.As: predict labels or a number
 	Lend  bool
 	For   string // the nodes' --for flag: "me" tunes the answers to a node's own rows, "anyone" to the whole team's
+
+	SendRows bool
 }
 
 // A Node is a running node with an API client.
@@ -92,6 +94,7 @@ func (s Setup) config(i int, rows Rows) node.Config {
 		Name: fmt.Sprintf("node-%d", i+1), Model: model, Table: table, Groups: centroids.FromDataset(table, 0, model.Card()), For: s.For,
 		Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler),
 	}
+	c.SendsRows = s.SendRows
 	if s.Lend {
 		c.LentFile, err = lent.Encode(model, "")
 		Check(err)

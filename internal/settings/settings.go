@@ -45,7 +45,7 @@ type Settings struct {
 
 	Groups        int      `flag:"groups" in:"set,export" traits:"backup,restriction" default:"5" description:"Share centroids, each the mean of at least <N> rows; 0 shares none"`
 	Lend          bool     `flag:"lend" in:"set" traits:"sharing" description:"Give each teammate a copy of your model, which votes while you are offline"`
-	SendRows      bool     `flag:"send-rows" in:"set" traits:"per-table,sharing" description:"Score teammates on your own rows: they see the features of up to 1,000, and your scores alone and together"`
+	SendRows      bool     `flag:"send-rows" in:"set" traits:"per-table,sharing" description:"Score teammates on up to 1,000 of your rows. Present and later members see their features and your scores, and can often infer the targets by asking your model"`
 	Answers       string   `flag:"answers" in:"export" traits:"backup,path" description:"With --lend, lend predictions for the rows of <FILE> instead of the model"`
 	ID            string   `flag:"id" in:"export" traits:"per-table,sharing" description:"Match rows with teammates by this id <COLUMN>; anyone who guesses an id can read your prediction for it"`
 	AllowGuessing bool     `flag:"allow-guessing" in:"export" traits:"per-table" description:"Allow --answers and --id despite --here or --members-only; anyone who guesses a row or id can read its prediction"`

@@ -41,7 +41,7 @@ func examples(isFull bool) (values []any) {
 	}
 	values = append(values, "members", []string{"bo", "cy"}, "features", []string{"age", "sex"}, "error", 3.2, "own", 7,
 		"typo", "agee", "labelled", 12, "without", "cy", "way", "higher", "cause", "Their id is not among the lent ids")
-	for _, name := range strings.Fields("number answers swapped bound frozen silenced measured taught anyone lend shared " +
+	for _, name := range strings.Fields("number answers swapped bound frozen silenced measured taught anyone shared " +
 		"centroids stand_in persons scored some key pending ids packed empty") {
 		values = append(values, name, true)
 	}
@@ -73,6 +73,7 @@ var fixes = map[*note.Kind][]advice.Advice{
 	note.MissesRareClass:    {advice.Balance, advice.LowerThreshold},
 	note.NoInterval:         {advice.LabelRows},
 	note.AssumedProbability: {advice.ReadProbabilities},
+	note.OnCentroids:        {advice.SendRows, advice.AskToLend},
 	note.Choice:             {advice.ForAnyone},
 	note.ChooseFor:          {advice.ForAnyone, advice.ForMe},
 }

@@ -82,6 +82,7 @@ var rules = map[string]map[string]rule{
 	"centroids.Cycle":      {"Column": name, "Cycle": name, "Means": digits(3)},
 	"team.Credit":          {"Right": digits(3), "Says": label, "Where": label},
 	"ml.Prediction":        {"Label": answer, "Probabilities": answer, "Number": answer, "Abstain": common},
+	"api.Gain":             {"Name": never, "Verdict": ofAll, "Rows": ofAll, "Alone": digits(2), "Together": digits(2)},
 	"labels.Row":           {"Features": given, "Label": given},
 	"cluster.LabelsDigest": {"Rows": given, "Hash": digest, "Sequence": given},
 
@@ -189,7 +190,7 @@ func TestEverySharedFieldHasPrivacyRule(t *testing.T) {
 }
 
 func testEverySharedFieldHasPrivacyRule(t *simulation.T) {
-	checkRules(t, team.Card{}, api.Card{}, ml.Prediction{}, labels.Row{}, cluster.LabelsDigest{})
+	checkRules(t, team.Card{}, api.Card{}, ml.Prediction{}, labels.Row{}, cluster.LabelsDigest{}, api.Gain{})
 	checkRules(t, api.Prediction{}, api.Predictions{}, api.Consensus{}, api.Batch{}, api.ScoredTable{})
 }
 

@@ -74,6 +74,21 @@ func TestOldNodes(t *testing.T) {
 	}
 }
 
+// A teammate needs nothing new to be scored on a node's rows. 0.1.0 does not say what it was trained on, so it gets a bound.
+func TestOldNodesAreScoredOnSentRows(t *testing.T) {
+	t.Parallel()
+	ana := newMachine(t).serve("--data", parcels(t, 60), "--label", "depot", "--model", "tree", "--send-rows")
+	for i, version := range releases {
+		table := parcels(t, 70+10*i)
+		newMachine(t).serveRelease(version, "--name", "v"+version, "--data", table, "--model", "tree", "--join", ana.invite)
+	}
+	waitFor(t, "all releases are scored on ana's rows", func() bool {
+		e, _ := ana.Scoreboard(t.Context(), api.Options{})
+		isUnscored := func(s api.Score) bool { return s.Counted == 0 && (s.Name != "v0.1.0" || s.AtMost == nil) }
+		return len(e.Members) == 1+len(releases) && !slices.ContainsFunc(e.Members, isUnscored)
+	})
+}
+
 // shareARound checks that a round of the asker reaches the receivers. It asks again until then, because of the rate limit.
 func shareARound(t *testing.T, asker *node, receivers ...*node) {
 	t.Helper()

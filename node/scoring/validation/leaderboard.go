@@ -230,8 +230,8 @@ func (b *LeaderboardBuilder) finish(about *note.Kind, totalRows int, onTable boo
 		allUnseen = allUnseen && s.AtMost == nil
 		if s.Counted > 0 {
 			measured++
-			// A vote marked NewRow does not prove that the row was unseen: the row may be an edited copy of a training row.
-			allUnseen = allUnseen && s.Note == "" && b.origins[j][vote.NewRow] == 0
+			// Neither of these origins proves that the row was unseen: it may be an edited copy of a training row.
+			allUnseen = allUnseen && s.Note == "" && b.origins[j][vote.NewRow]+b.origins[j][vote.OtherRows] == 0
 		}
 	}
 	var abouts note.List

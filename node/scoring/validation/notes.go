@@ -110,6 +110,8 @@ func (b *LeaderboardBuilder) noteOn(voter int, s *api.Score, onTable, byCopy boo
 		return map[bool]*note.Kind{true: note.LacksColumn, false: note.OtherValues}[lacks], []any{"column", column}
 	case byCopy && (origin == vote.OtherRows || origin == vote.NewRow && s.Counted > 0):
 		return note.ByCopy, []any{"answers", m.Lent.IsPredictions()}
+	case origin == vote.OtherRows && onTable && sampleOf(b.Table) != nil: // its node has looked for these rows in its table
+		return nil, nil
 	case counts[vote.Reported] > 0 && s.Rank > 0:
 		return note.Reported, nil
 	case origin == vote.InSample && s.Counted > 0 && m.HasOurFolds():

@@ -3,7 +3,6 @@ package validation
 import (
 	"slices"
 
-	"caucus/internal/phrase"
 	"caucus/node/note"
 	"caucus/node/team"
 	"caucus/node/vote"
@@ -70,7 +69,7 @@ func (r *Result) onlyOnCentroids() (_ note.Note, ok bool) {
 			names = append(names, m.Name)
 		}
 	}
-	found := note.OnCentroids.With("members", phrase.NamesAnd(names))
+	found := note.OnCentroids.With("members", names)
 	if names == nil || r.Remedy == nil {
 		return found, names != nil
 	}
