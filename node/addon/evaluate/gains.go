@@ -74,7 +74,7 @@ func (g *gains) own(v *team.View) api.Gain {
 	if !g.reports || v.Role == api.Student || w.Rows < max(weight.MinRows, v.Self.Least) {
 		return api.Gain{}
 	}
-	round := func(accuracy float64) float64 { return math.Round(100*accuracy) / 100 }
+	round := func(accuracy float64) float64 { return math.RoundToEven(100*accuracy) / 100 } // as note.Percent does
 	if w.Number {
 		round = func(mae float64) float64 { return ml.RoundSignificant(mae, 2) }
 	}
