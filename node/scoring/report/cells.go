@@ -43,7 +43,7 @@ func AddCells(e *api.Evaluation) { addCells(e, 0) }
 
 // addCells is AddCells, but withholds the accuracy of each line that has fewer than minErrors wrong predictions.
 func addCells(e *api.Evaluation, minErrors int) {
-	cells := &api.Cells{Remarks: remarks(*e), Gains: gainCells(e.Gains)}
+	cells := &api.Cells{Remarks: remarks(*e), Gains: gainCells(e.Gains, minErrors)}
 	var scores []api.Score // the score behind each line
 	add := func(kind, name string, s api.Score, optional bool) {
 		text := formatScore(s, e.Joint)

@@ -14,21 +14,28 @@ const GainsTitle = "Each member on its own rows, as it reports:"
 
 var verdictTexts = map[string]string{api.Better: "better", api.Worse: "worse", api.Unknown: "not clear"}
 
-// gainCells returns api.Cells.Gains, or nil without gains.
-func gainCells(gains []api.Gain) [][]string {
+// gainCells returns api.Cells.Gains, or nil without gains. It withholds an accuracy with fewer than minErrors errors.
+func gainCells(gains []api.Gain, minErrors int) [][]string {
 	if len(gains) == 0 {
 		return nil
 	}
 	rows := [][]string{{"MEMBER", "ROWS", "ALONE", "TOGETHER", ""}}
-	format := note.Percent
+	format := func(accuracy float64, rows int) string {
+		const rounding = 0.005
+		if minErrors > 0 && (1-accuracy-rounding)*float64(rows) < float64(minErrors) {
+			return "withheld"
+		}
+		return note.Percent(accuracy)
+	}
 	if slices.ContainsFunc(gains, func(g api.Gain) bool { return g.Number }) {
 		rows[0] = []string{"MEMBER", "ROWS", "MAE ALONE", "MAE TOGETHER", ""}
-		format = func(mae float64) string { return ml.Thousands(ml.Round(mae, 0)) }
+		format = func(mae float64, _ int) string { return ml.Thousands(ml.Round(mae, 0)) }
 	}
 	for _, g := range gains {
 		row := []string{g.Name, "-", "-", "-", gainRemark(g)}
 		if g.Verdict != "" {
-			row = []string{g.Name, ml.Thousands(strconv.Itoa(g.Rows)), format(g.Alone), format(g.Together), gainRemark(g)}
+			count := ml.Thousands(strconv.Itoa(g.Rows))
+			row = []string{g.Name, count, format(g.Alone, g.Rows), format(g.Together, g.Rows), gainRemark(g)}
 		}
 		rows = append(rows, row)
 	}

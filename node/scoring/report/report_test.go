@@ -53,6 +53,18 @@ func TestReportShowsGainsBelowLeaderboard(t *testing.T) {
 	}
 }
 
+func TestReportWithholdsGainThatRevealsRareClass(t *testing.T) {
+	score := api.Score{Name: "north", Counted: 100, Correct: 98, Accuracy: 0.98}
+	e := api.Evaluation{
+		Joint: score, Members: []api.Score{score}, Classes: []string{"well", "ill"}, Confusion: [][]int{{98, 0}, {2, 0}},
+		Gains: []api.Gain{{Name: "north", Verdict: api.Better, Rows: 100, Alone: 0.9, Together: 0.98}},
+	}
+	page, err := report.Page(e, report.Columns{}, "", time.Time{})
+	if err != nil || !strings.Contains(string(page), "<td>100</td><td>90%</td><td>withheld</td>") {
+		t.Errorf("%v\n%s", err, page)
+	}
+}
+
 func TestDisplayLabelsAreAddedToOlderNodesCells(t *testing.T) {
 	member := api.Score{Name: "together", Counted: 10, Accuracy: 0.7, Counts: 0.5, CountsAnyone: new(0.4)}
 	e := api.Evaluation{
