@@ -69,6 +69,9 @@ func TestAnEditedFileCanBeChosenAgain(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "edited.csv")
 	for field, result := range map[string]string{"file": "#scored", "test": "#tested"} {
 		p.click("#to-" + field)
+		if field == "test" {
+			p.click("#test-title")
+		}
 		for _, rows := range []int{7, 3} {
 			p.pressAndChoose("#"+field, write(t, path, "petal_length,species\n"+strings.Repeat("1.45,setosa\n", rows)))
 			p.see(result, fmt.Sprint(rows, " rows"))
