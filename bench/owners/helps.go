@@ -155,6 +155,9 @@ func (h *helps) measure(setup teams.Setup, d dealt) {
 		if d.lineOfEachNode[0] == knnLine && isBest(o) {
 			h.add(bestLine, ratios)
 		}
+		if isFalse := verdicts[i] == api.Better && ratios[withSentRows] >= 1; isFalse || ratios[withSentRows] > 1.1 {
+			log.Printf("  %q with %d rows: %.2f, %s", line, len(d.learnt[i].Cells), ratios, verdicts[i])
+		}
 		h.countVerdict(verdicts[i], ratios[withSentRows], sending[i].gain())
 	}
 }
