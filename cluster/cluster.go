@@ -28,7 +28,7 @@
 // join.go enters and leaves a team, remove.go removes a member, removals.go signs and lists removals, and admin.go says
 // who may remove. alive.go detects offline members, members.go lists members, metadata.go spreads their metadata, and
 // absent.go adds those that only a teammate has met. records.go connects the replicated log, and gate.go filters
-// outgoing messages.
+// outgoing messages. invitation.go chooses the join links, and relay.go says whose tunnel the team depends on.
 //
 // Members that were offline catch up through signed records (package ledger). catchup.go exchanges those if the tokens
 // differ, and history.go if they are equal. rotate.go changes the token, departures.go handles leaves and retirements,
@@ -45,7 +45,6 @@ import (
 	"math/rand/v2"
 	"net"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -163,6 +162,7 @@ func New(config Config) (*Cluster, error) {
 		Tap:        config.Machine.Tap,
 		Membership: membership{c},
 		Met:        c.onSessionStart,
+		Relaying:   c.Changed,
 		Lost: func(id identity.ID) {
 			c.onSessionEnd(id)
 			c.records.Lost(id)
@@ -285,22 +285,6 @@ func (c *Cluster) unlockAndNotify() {
 func (c *Cluster) Changed() {
 	c.mu.Lock()
 	c.unlockAndNotify()
-}
-
-// Link returns the join link for new members. If this node has no tunnel and another member has one, the link points to
-// that member, since people in other networks cannot reach this node.
-func (c *Cluster) Link() identity.Link {
-	token, _ := c.config.Folder.Token()
-	var tunnels []string
-	for _, m := range c.Members() {
-		if m.Online && strings.HasPrefix(m.URL, "https://") {
-			tunnels = append(tunnels, m.URL)
-		}
-	}
-	if c.config.Public() != "" || len(tunnels) == 0 {
-		return identity.Link{URL: c.url(), Token: &token}
-	}
-	return identity.Link{URL: slices.Min(tunnels), Token: &token}
 }
 
 // url returns the URL at which other members can dial this node.

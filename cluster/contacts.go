@@ -36,6 +36,8 @@ type contact struct {
 
 	Missed   bool `json:"missed,omitempty"`    // this node changed its team token after it last met the member; since 0.6.0
 	NeverMet bool `json:"never_met,omitempty"` // see Member.NeverMet; since 0.7.0
+
+	Relay identity.ID `json:"relay,omitempty"` // see Member.lastRelay; since 0.11.0
 }
 
 // HasMembers reports whether the node with this folder was in a team.
@@ -97,6 +99,7 @@ func (c *Cluster) load() {
 			c.onDisk = append(c.onDisk, saved)
 			k.Name, k.urls, k.lastSeen, k.Left, k.tokenChanged = saved.Name, saved.URLs, seen, saved.Left, saved.Missed
 			k.NeverMet = saved.NeverMet
+			k.lastRelay = saved.Relay
 			for _, url := range saved.Typed {
 				c.typed[url] = true
 			}
@@ -143,7 +146,10 @@ func (c *Cluster) save() error {
 		}
 		if !k.lastSeen.IsZero() {
 			typed := slices.DeleteFunc(slices.Clone(k.urls), func(url string) bool { return !c.typed[url] })
-			contacts = append(contacts, contact{id, k.Name, k.urls, k.lastSeen.Format(time.DateOnly), typed, k.Left, k.tokenChanged, k.NeverMet})
+			contacts = append(contacts, contact{
+				ID: id, Name: k.Name, URLs: k.urls, Seen: k.lastSeen.Format(time.DateOnly), Typed: typed,
+				Left: k.Left, Missed: k.tokenChanged, NeverMet: k.NeverMet, Relay: k.lastRelay,
+			})
 		}
 	}
 	removed, tags := slices.Clone(c.removed), c.tags

@@ -62,7 +62,7 @@ func isAccepted(err error) bool { return err == nil || errors.Is(err, session.Er
 
 // Check is a dry run of joining. It returns nil if one of the links would let the node in. It ignores outdated ones.
 func (c *Cluster) Check(ctx context.Context, f Finder, links []identity.Link) []LinkError {
-	return f.check(ctx, c.sessions, links)
+	return f.check(ctx, c.sessions, ResponsiveFirst(ctx, f.Machine, links))
 }
 
 // CheckAddress reports whether teammates can open a session at a URL of this node.

@@ -162,6 +162,9 @@ func (c *Cluster) tryLinks(ctx context.Context, w *wanted) (result JoinState) {
 	if isRetry && slices.ContainsFunc(links, c.IsInTeamOf) {
 		return JoinState{}
 	}
+	if !isRetry { // retries must spare the tunnels' quota
+		links = ResponsiveFirst(ctx, c.config.Machine, links)
+	}
 	isFirst := false
 	for _, link := range links {
 		err := c.problemAt(link, isRetry)

@@ -29,6 +29,9 @@ type Member struct {
 
 	ModelDown bool // the member says that its model server does not respond
 	Metered   bool // see Config.Metered
+
+	isPublic  bool        // the member says that URL is its public one; see hasTunnel
+	lastRelay identity.ID // the member whose tunnel carried the last session, or ""; see Cluster.LostRelay
 }
 
 // shownOffline is how long Members still lists a member that went offline.
@@ -102,6 +105,7 @@ func (k *peerState) applyMetadata(m Member) {
 		k.nextDial = time.Time{}
 	}
 	k.Kind, k.URL, k.Version, k.LabelsDigest, k.Since = m.Kind, m.URL, m.Version, m.LabelsDigest, m.Since
+	k.isPublic = m.isPublic
 	k.addURL(m.URL)
 }
 

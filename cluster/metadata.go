@@ -81,11 +81,15 @@ type metadata struct {
 	Labels  LabelsDigest `json:"news,omitzero"`
 	Down    bool         `json:"down,omitempty"`    // since 0.8.0
 	Metered bool         `json:"metered,omitempty"` // since 0.8.0
+	Public  bool         `json:"public,omitempty"`  // since 0.11.0
 }
 
 func (c *Cluster) metadata() []byte {
 	self := c.Self()
-	b, _ := json.Marshal(metadata{self.Kind, self.URL, self.Version, self.LabelsDigest, self.ModelDown, c.config.Metered})
+	b, _ := json.Marshal(metadata{
+		Kind: self.Kind, URL: self.URL, Version: self.Version, Labels: self.LabelsDigest,
+		Down: self.ModelDown, Metered: c.config.Metered, Public: c.config.Public() != "",
+	})
 	if len(b) > memberlist.MetaMaxSize { // memberlist would panic
 		b, _ = json.Marshal(metadata{Version: self.Version})
 	}
@@ -100,7 +104,10 @@ func parseMetadata(n *memberlist.Node) Member {
 	if err != nil || len(link.URL) > 250 {
 		link.URL = ""
 	}
-	return Member{ID: identity.ID(n.Name), Kind: printable(data.Kind), URL: link.URL, Version: data.Version, LabelsDigest: data.Labels, ModelDown: data.Down, Metered: data.Metered}
+	return Member{
+		ID: identity.ID(n.Name), Kind: printable(data.Kind), URL: link.URL, Version: data.Version,
+		LabelsDigest: data.Labels, ModelDown: data.Down, Metered: data.Metered, isPublic: data.Public,
+	}
 }
 
 func printable(s string) string { return reach.Printable(s, 64) }

@@ -157,6 +157,7 @@ func (p *pass) dialMembers() {
 			k.lastSeen = p.now
 			k.tokenChanged = false
 		}
+		p.trackRelay(k)
 		_, alive := p.alive[id]
 		isUrgent := len(p.connected) == 0 || alive && !here // this node's tunnel may be down, so that nobody can dial in
 		pause := p.backoff(min(p.now.Sub(k.lastSeen), p.now.Sub(p.started)), isUrgent)

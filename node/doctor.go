@@ -28,14 +28,19 @@ func (n *Node) doctor() []api.Finding {
 	n.cluster.RedialSoon()
 	here, missing := n.others()
 	in, status := n.status(here, missing)
-	found := []api.Finding{n.checkAddress(ctx, here), {Question: amIIn, OK: in, What: status}}
-	if len(here) == 0 {
+	found := append([]api.Finding{n.checkAddress(ctx, here)}, findingsOf(canReach, n.soleRelayNote())...)
+	membership := api.Finding{Question: amIIn, OK: in, What: status}
+	missed := findingsOf(amIIn, append(n.lostRelayNote(), n.replicasNote(n.team.CurrentView())...))
+	if len(here) == 0 && missed == nil {
 		if in { // after a failed join, the invitation would lead to a separate team with only this node
-			found[1].Do = "Teammates join with: caucus serve " + n.Members(ctx).Invitation
+			membership.Do = "Teammates join with: caucus serve " + n.Members(ctx).Invitation
 		}
 		if help := n.searchHelp(here, missing); help != "" {
-			found[1].Do = help
+			membership.Do = help
 		}
+	}
+	found = append(append(found, membership), missed...)
+	if len(here) == 0 {
 		for _, m := range n.cluster.Away() {
 			if m.Problem != nil {
 				found = append(found, api.Finding{Question: amIIn, What: m.Name + ": " + m.Problem.Error()})
@@ -76,7 +81,7 @@ func (n *Node) checkAddress(ctx context.Context, here []string) api.Finding {
 			f.Do = "Connect it to a network. The node needs no restart."
 		}
 	case n.LinkNote() != "":
-		f.OK, f.What, f.Do = false, "No. Only other containers can.", "Restart it with a tunnel: "+n.public.withTunnel()
+		f.OK, f.What, f.Do = false, "No. Only other containers can.", outsideContainer
 	default:
 		f.What = "On your local network, yes, unless a firewall blocks them: " + local
 		f.Do = "For other networks, restart it with a tunnel: " + n.public.withTunnel()

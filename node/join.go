@@ -133,6 +133,9 @@ func (n *Node) ownNameNote() string {
 // joinErr returns why no join link has worked yet, or nil.
 func (n *Node) joinErr() error {
 	state := n.cluster.Joining()
+	if state.IsFirstAttempt() && n.IsAlone() {
+		return fmt.Errorf("no node has responded at %s yet.%s", n.links[0].URL, KeepsTrying)
+	}
 	if state.IsFirstAttempt() {
 		return errStillJoining
 	}

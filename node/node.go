@@ -250,6 +250,9 @@ func (n *Node) Joined() <-chan error { return n.joined }
 // IsJoining reports whether the node still tries its join links.
 func (n *Node) IsJoining() bool { return n.cluster.Joining().IsPending }
 
+// IsAlone reports whether no teammate is connected.
+func (n *Node) IsAlone() bool { return n.cluster.IsAlone() }
+
 // WhileJoining returns a context that also ends when IsJoining becomes false.
 func (n *Node) WhileJoining(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)

@@ -44,6 +44,7 @@ func (n *Node) members(view *team.View) api.Members {
 		Differences: slices.Clone(view.Findings()), NewTable: n.addOns.newTableNote(), Teacher: string(n.addOns.teacher),
 	}
 	reply.Absent = n.absentMembers(view)
+	reply.Noted = api.NewNoted(n.teamNotes(view))
 	reply.MembersOnly = view.HasMembersOnly
 	if reply.NewTable == "" {
 		reply.TeamTask = teamTask(view)
@@ -76,7 +77,7 @@ func (n *Node) absentMembers(view *team.View) []api.Member {
 	return n.recent.Members(&absent)[1:]
 }
 
-// invitation returns the "caucus serve" flags to send to a new teammate: --join with the link, and usually either a
+// invitation returns the "caucus serve" flags to send to a new teammate: --join with the links, and usually either a
 // placeholder for --data or a --model that the team lacks.
 func (n *Node) invitation(members []api.Member) string {
 	settings := "--model " + api.NewKind(members)
@@ -93,8 +94,11 @@ func (n *Node) invitation(members []api.Member) string {
 	if n.switches.MembersOnly { // otherwise anyone could query this model through the teammate's node
 		settings += " --members-only"
 	}
-	return strings.TrimSpace(fmt.Sprintf("%s --join %q", settings, n.JoinLink()))
+	return strings.TrimSpace(settings + " " + n.joinFlag())
 }
+
+// joinFlag returns --join with the links of an invitation.
+func (n *Node) joinFlag() string { return fmt.Sprintf("--join %q", strings.Join(n.JoinLinks(), ",")) }
 
 // privacyFlags returns this node's privacy flags for the invitation, so that a teammate who pastes
 // it gets the same protection.
@@ -131,6 +135,14 @@ func (n *Node) FetchTable(ctx context.Context) error { return n.addOns.fetchTabl
 
 // JoinLink returns the link with which another node joins this team.
 func (n *Node) JoinLink() string { return n.cluster.Link().String() }
+
+// JoinLinks returns JoinLink, and the links to further tunnels of the team.
+func (n *Node) JoinLinks() (links []string) {
+	for _, link := range n.cluster.Links() {
+		links = append(links, link.String())
+	}
+	return links
+}
 
 // Status reports whether this node is in its team, and says so, with the reason for a failure.
 func (n *Node) Status() (in bool, text string) { return n.status(n.others()) }
@@ -172,6 +184,9 @@ func (n *Node) searchHelp(here, names []string) string {
 	if time.Since(n.started) < joinTimeout || len(here) > 0 || n.joinProblem(here) != nil {
 		return ""
 	}
+	if n.lostRelayNote() != nil { // it has this advice
+		return ""
+	}
 	for _, m := range n.cluster.Away() {
 		switch {
 		case m.Left && m.Program != "": // it was connected during this run and then shut down, so the network is fine
@@ -190,6 +205,10 @@ func (n *Node) searchHelp(here, names []string) string {
 	return help
 }
 
+// outsideContainer says how others reach a node in a container. It names no command, since a file usually starts it.
+const outsideContainer = "Others need a tunnel (--tunnel srv.us), or a published port (--public-url http://HOST:PORT). " +
+	"In Compose, set CAUCUS_TUNNEL or CAUCUS_PUBLIC_URL."
+
 // LinkNote returns a warning if some teammates may be unable to use the join link, and otherwise "".
 func (n *Node) LinkNote() string {
 	link := n.cluster.Link().URL
@@ -198,7 +217,7 @@ func (n *Node) LinkNote() string {
 	case path != "":
 		return fmt.Sprintf("Teammates with Caucus 0.1.0 must update before they join: it ignores the path /%s after %s.", path, host)
 	case strings.HasPrefix(link, "http://") && n.public.URL() == "" && n.public.tunnel == nil && n.machine.InContainer:
-		return "This node runs in a container, so only other containers can use this link. Others need a tunnel: " + n.public.withTunnel()
+		return "This node runs in a container, so only other containers can use this link. " + outsideContainer
 	}
 	return ""
 }

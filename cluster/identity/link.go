@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -113,6 +114,11 @@ func (l Link) String() string {
 	return l.URL + "/#join=" + l.Token.String()
 }
 
+// SharesToken reports whether both links have a token, and the same one.
+func (l Link) SharesToken(other Link) bool {
+	return l.Token != nil && other.Token != nil && *l.Token == *other.Token
+}
+
 // Format prints the link without its token.
 func (l Link) Format(s fmt.State, _ rune) {
 	io.WriteString(s, l.URL)
@@ -120,6 +126,9 @@ func (l Link) Format(s fmt.State, _ rune) {
 		io.WriteString(s, "/#join="+hidden)
 	}
 }
+
+// MaxLinks is how many links an invitation has at most.
+const MaxLinks = 3
 
 var wholeLink = regexp.MustCompile(`https?://[^\s"'<>#]+#join=[\w-]{43}`)
 
@@ -137,12 +146,26 @@ func FindLinks(text string) (links []Link, problem error) {
 	if problem == nil {
 		return links, nil
 	}
-	found := wholeLink.FindString(text)
-	if found == "" { // a chat program may have put spaces or line breaks into the link
-		found = wholeLink.FindString(strings.Map(dropPasteNoise, text))
-	}
-	if link, err := ParseLink(found); err == nil {
-		return []Link{link}, nil
+	if links = linksInMessage(text); links != nil {
+		return links, nil
 	}
 	return nil, problem
+}
+
+// linksInMessage returns the first join link in a text, and the next ones of the same team.
+func linksInMessage(text string) (links []Link) {
+	intact := wholeLink.FindAllString(text, -1)
+	// A chat program may have put spaces or line breaks into a link. Dropping them can glue other text to an intact one.
+	repaired := wholeLink.FindAllString(strings.Map(dropPasteNoise, text), -1)
+	for _, found := range append(intact, repaired...) {
+		link, err := ParseLink(found)
+		if err != nil || links != nil && !link.SharesToken(links[0]) {
+			continue
+		}
+		isRepeated := func(earlier Link) bool { return strings.HasSuffix(link.URL, earlier.URL) }
+		if len(links) < MaxLinks && !slices.ContainsFunc(links, isRepeated) {
+			links = append(links, link)
+		}
+	}
+	return links
 }

@@ -1,6 +1,7 @@
 package identity_test
 
 import (
+	"slices"
 	"testing"
 
 	"caucus/cluster/identity"
@@ -52,6 +53,29 @@ func TestFindLinks(t *testing.T) {
 		if got != want {
 			t.Errorf("%q:\n got%s,\nwant%s", text, got, want)
 		}
+	}
+}
+
+func TestAPastedInvitationYieldsAllLinksOfItsTeam(t *testing.T) {
+	token := "/#join=" + identity.NewToken().String()
+	a, b, c, d := "https://a.test"+token, "https://b.test"+token, "http://c.test:8001"+token, "https://d.test"+token
+	foreign := "https://e.test/#join=" + identity.NewToken().String()
+	for name, test := range map[string]struct {
+		text string
+		want []string
+	}{
+		"a command":      {`caucus serve --drop "+x,y" --join "` + a + "," + b + "," + c + `"`, []string{a, b, c}},
+		"a wrapped line": {`Run --join "` + a + "," + b[:30] + "\n " + b[30:] + `"`, []string{a, b}},
+		"another team":   {"Join " + a + " and not " + foreign, []string{a}},
+		"too many":       {"Try " + a + " or " + b + " or " + c + " or " + d, []string{a, b, c}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			links, err := identity.FindLinks(test.text)
+			isSame := func(link identity.Link, text string) bool { return link.String() == text }
+			if err != nil || !slices.EqualFunc(links, test.want, isSame) {
+				t.Errorf("got %v, %v", links, err)
+			}
+		})
 	}
 }
 

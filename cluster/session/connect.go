@@ -173,6 +173,8 @@ func (m *Manager) relay(from net.Conn) {
 		return
 	}
 	defer to.Close()
+	m.countRelayed(1)
+	defer m.countRelayed(-1)
 	go func() {
 		io.Copy(to, from)
 		to.Close()
@@ -180,6 +182,15 @@ func (m *Manager) relay(from net.Conn) {
 	}()
 	io.Copy(from, to)
 }
+
+func (m *Manager) countRelayed(change int32) {
+	if m.relayed.Add(change) <= 1 && m.config.Relaying != nil {
+		m.config.Relaying()
+	}
+}
+
+// IsRelaying reports whether this node carries a session between two others.
+func (m *Manager) IsRelaying() bool { return m.relayed.Load() > 0 }
 
 // CheckJoin checks whether the peer on conn would accept this node with a token. It closes conn before a session begins, so
 // the peer learns only this node's name.

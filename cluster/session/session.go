@@ -60,6 +60,8 @@ type Config struct {
 	Met func(id identity.ID, name, program string)
 	// Lost is called when there is no session with a node any more.
 	Lost func(identity.ID)
+	// Relaying, if set, is called when the result of Manager.IsRelaying may have changed.
+	Relaying func()
 	// Stream is called with each stream that a peer opens with Manager.Open.
 	Stream func(from identity.ID, stream net.Conn)
 	// Membership, if set, lets nodes catch up on removals; see catchup.go.
@@ -81,6 +83,7 @@ type Manager struct {
 	dialSlots  chan struct{}   // semaphore with maxDials slots
 	jobs       chan func()     // hands incoming questions to idle workers
 	idle       atomic.Int32    // number of idle workers
+	relayed    atomic.Int32    // number of other nodes' sessions that pass through this one
 	ctx        context.Context // cancelled by Close
 	cancel     context.CancelFunc
 	running    sync.WaitGroup

@@ -93,4 +93,24 @@ var (
 var (
 	UseUpstream = Advice{Code: "use_upstream", Text: "For a Flask app, use --upstream instead of --join"}
 	CloseTunnel = Advice{Code: "close_tunnel", Text: "Start with --tunnel="}
+
+	AskForTunnel = Advice{Code: "ask_for_tunnel", Text: "To open one, a teammate restarts with: caucus serve --tunnel srv.us"}
+	Retire       = Advice{Code: "retire", Text: "For each that will not return, run: caucus remove NAME --keep-token"}
 )
+
+// OpenTunnel advises a second tunnel. command restarts the node with one.
+func OpenTunnel(command string) Advice {
+	return Advice{Code: "open_tunnel", Text: "To open one, stop this node, then: " + command}
+}
+
+// Reconnect is like OpenTunnel, for a team that has lost its only tunnel.
+func Reconnect(command string) Advice {
+	const text = "To reconnect, open a tunnel, through which anyone on the Internet can reach this node, " +
+		"and send them its link. Stop this node, then: "
+	return Advice{Code: "reconnect", Text: text + command}
+}
+
+// Rejoin advises to send teammates a link to a tunnel that they do not know. flag is --join with that link.
+func Rejoin(flag string) Advice {
+	return Advice{Code: "rejoin", Text: "To reconnect, ask them to restart with: caucus serve " + flag}
+}

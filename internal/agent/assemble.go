@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"caucus/cluster"
 	"caucus/internal/agent/loader"
@@ -28,6 +29,8 @@ type spec struct {
 	taken     *hiddentest.HandOut // the table of a teammate, if the model is trained on one
 	isPreview bool                // only a privacy report is made, and nothing is saved
 	running   *plan               // the plan whose model is reused, if any
+
+	unanswered time.Duration // how long followTeam has waited in vain
 }
 
 func specOf(d resume.Decision) spec {
@@ -47,6 +50,7 @@ type draft struct {
 
 	lacksPersons bool            // the stated persons are not found, so no centroids may leave
 	request      *export.Request // what Policy is made from
+	unanswered   time.Duration   // see spec
 }
 
 // note adds notes to d, and prints them unless a notebook will.
@@ -88,6 +92,7 @@ func (h *Host) openDraft(ctx context.Context, config node.Config, model spec, pa
 		return d, err
 	}
 	d.HiddenTest.Takes, d.HiddenTest.Taken = taken.Takes, taken.Taken
+	d.unanswered = model.unanswered
 	return d, nil
 }
 

@@ -132,7 +132,7 @@ func (h *runner) replace(ctx context.Context, next *plan, sent string) error {
 	if hiddentest.LastSent(h.folder) != sent {
 		h.node, err = nil, errTableLeft
 	} else if err = h.start(ctx, next); err == nil && joins {
-		_ = awaitJoin(ctx, h.node) // CheckLinks has just passed; if joining fails now, the node reports it and retries
+		_ = awaitJoin(ctx, h.node, silenceTimeout) // CheckLinks has just passed; if joining fails now, the node reports it and retries
 		err = ctx.Err()
 	}
 	if err == nil {

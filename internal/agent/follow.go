@@ -22,7 +22,7 @@ import (
 // AskTeam asks a team which column it predicts, and which training table it gives to members. It tries the join links in
 // turn, and returns the first that answers, or nil.
 func (h *Host) AskTeam(ctx context.Context, links []identity.Link) (_ *identity.Link, _ hiddentest.Offer, err error) {
-	for _, link := range links {
+	for _, link := range cluster.ResponsiveFirst(ctx, h.Machine, links) {
 		for _, link := range node.LinkVariants(ctx, h.Machine, link) {
 			offer, problem := hiddentest.FetchOffer(ctx, h.Machine, link)
 			if err = cmp.Or(err, problem); problem == nil {
@@ -56,7 +56,8 @@ func (h *Host) awaitOffer(ctx context.Context, config node.Config, model spec, t
 	if takesTable && len(config.Join) == 0 { // the table may have changed while this node was off
 		return ask(settings.OrganiserLinks(config.Folder.Path("")))
 	}
-	if link, offer := ask(config.Join); link != nil {
+	start := time.Now()
+	if link, offer := ask(config.Join); link != nil || time.Since(start) >= timeout { // a search would begin with the same call
 		return link, offer
 	}
 	search, cancel := context.WithTimeout(ctx, timeout)
@@ -74,7 +75,11 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *spec) 
 	}
 	isOutdated := func(link identity.Link) bool { return cluster.IsOutdated(config.Folder, link) } // it may be a removed member's
 	config.Join = slices.DeleteFunc(slices.Clone(config.Join), isOutdated)
+	start := time.Now()
 	link, offer := h.awaitOffer(ctx, config, *model, c.Takes)
+	if link == nil {
+		model.unanswered = time.Since(start)
+	}
 	token, _ := config.Folder.Token()
 	staysInTeam := link == nil || link.Token == nil || *link.Token == token
 	if !c.Takes {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"caucus/cluster/session"
 	"caucus/internal/agent/resume"
@@ -41,16 +42,28 @@ func (h *runner) hasSettingsForNewTeam(d resume.Decision) bool {
 	return h.isChild || before.Config != "" || len(changed) > 0
 }
 
-// awaitJoin waits for the node's first attempt to join. It returns only a failure that the node would not retry.
-func awaitJoin(ctx context.Context, n *node.Node) error {
-	select {
-	case problem := <-n.Joined():
-		if errors.Is(problem, session.ErrToken) {
-			return terminal.WithCode(terminal.ExitNotJoined, problem)
+// silenceTimeout is how long a start waits for a team that does not respond, in all. The join then stays pending.
+const silenceTimeout = 13 * time.Second
+
+// awaitJoin waits for the node's first attempt to join, unless no teammate has responded within timeout. It returns only
+// a failure that the node would not retry.
+func awaitJoin(ctx context.Context, n *node.Node, timeout time.Duration) error {
+	silence := time.After(max(timeout, time.Second))
+	for {
+		select {
+		case problem := <-n.Joined():
+			if errors.Is(problem, session.ErrToken) {
+				return terminal.WithCode(terminal.ExitNotJoined, problem)
+			}
+			return nil
+		case <-silence:
+			if n.IsAlone() {
+				return nil
+			}
+		case <-ctx.Done():
+			return nil
 		}
-	case <-ctx.Done():
 	}
-	return nil
 }
 
 // awaitChange is owner.await, but also saves the end of a pending join.

@@ -99,7 +99,7 @@ func (h *runner) startFirst(ctx context.Context, d resume.Decision) error {
 	if err := h.start(ctx, first); err != nil {
 		return err
 	}
-	refusal := awaitJoin(ctx, h.node)
+	refusal := awaitJoin(ctx, h.node, silenceTimeout-first.loaded.draft.unanswered)
 	isGiven := d.Change.Given().Has(settings.Join) // a saved link must not keep the node, and its web UI, from starting
 	if ctx.Err() != nil || refusal != nil && isGiven {
 		return refusal

@@ -32,7 +32,7 @@ type screen struct {
 	alone      <-chan time.Time // fires after discoveryTimeout, to give advice if no teammate was found
 	tunnel     string
 	worth      api.Worth
-	link       string
+	invited    []string // the join links that need not be printed again
 	invitation string // as printed last
 	notes      map[string]bool
 	events     *event.Reader
@@ -40,6 +40,9 @@ type screen struct {
 	status     string      // the status line printed last; empty before the first
 	isIn       bool        // what that line has said
 	page       string      // the link to the web UI, as printed last
+
+	teamNotes map[string]time.Time // since when each note about the team has held; see lastingNotes
+	recheck   <-chan time.Time     // fires when the newest of them has lasted
 }
 
 // joins reports whether this node joins or rejoins an existing team, so it need not print an invitation.
@@ -58,7 +61,7 @@ func (s *screen) follow(n *node.Node, events *event.Reader) {
 	s.Node = n
 	s.events = events
 	s.alone = time.After(discoveryTimeout)
-	s.link = ""
+	s.invited = nil
 }
 
 // begin prints commands to try next.
@@ -87,6 +90,7 @@ func (s *screen) watch(ctx context.Context, changes <-chan change) (*change, err
 		case c := <-changes:
 			return &c, nil
 		case <-s.alone:
+		case <-s.recheck:
 		case <-changed:
 			changed = s.Changed()
 		case <-published:
@@ -210,14 +214,17 @@ func (s *screen) newWorth(now api.Worth) (news []string) {
 	return news
 }
 
-// showInvitation prints the join command whenever it changes, as when a tunnel opens.
+// showInvitation prints the join command whenever it has a new link, as when a tunnel opens.
 func (s *screen) showInvitation(ctx context.Context) {
-	link := s.JoinLink()
-	if link == s.link || s.JoinProblem() != nil { // until the node has joined, its link would lead to a separate team
+	links := s.JoinLinks()
+	isNew := func(link string) bool { return !slices.Contains(s.invited, link) }
+	// Until the node has joined, its link would lead to a separate team.
+	if !slices.ContainsFunc(links, isNew) || s.JoinProblem() != nil {
 		return
 	}
+	link := links[0]
 	team := s.Members(ctx)
-	isWanted := !s.joins() || s.link != "" || s.HandsOut()
+	isWanted := !s.joins() || s.invited != nil || s.HandsOut()
 	if isWanted && team.Invitation != s.invitation {
 		s.invitation = team.Invitation
 		who := "Teammates paste this to join:"
@@ -238,7 +245,7 @@ func (s *screen) showInvitation(ctx context.Context) {
 			s.Terminal.Say("Note: %s", note)
 		}
 	}
-	s.link = link
+	s.invited = links
 }
 
 // ownAppHint tells the teammates of a node that serves an app how to serve theirs: the join line starts a built-in model.

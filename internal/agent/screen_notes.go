@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"caucus/cluster/identity"
 	"caucus/internal/plain"
@@ -51,13 +52,34 @@ func (s *screen) showNotes(ctx context.Context) {
 			s.Terminal.Hint("Another node runs on this machine", "To join it, press Ctrl-C and run: "+s.restartCommand("join", other))
 		}
 	}
-	if notes = slices.DeleteFunc(notes, s.seen); len(notes) > 0 {
+	notes = append(slices.DeleteFunc(notes, s.seen), s.lastingNotes(team.NoteList())...)
+	if len(notes) > 0 {
 		s.Terminal.Println()
 	}
 	for _, text := range notes {
 		s.Terminal.Say("Note: %s", terminal.Lines(text))
 	}
 	s.Terminal.Show(hints...)
+}
+
+// lastingNotes returns those notes about the team that have held for discoveryTimeout, each once. Members that start or
+// restart cause brief ones.
+func (s *screen) lastingNotes(notes note.List) (texts []string) {
+	before := s.teamNotes
+	s.teamNotes = map[string]time.Time{}
+	for _, n := range notes {
+		key := n.Code + n.Fix.Text // the names may change while the advice stays
+		since, isKnown := before[key]
+		if !isKnown {
+			since = time.Now()
+			s.recheck = time.After(discoveryTimeout)
+		}
+		s.teamNotes[key] = since
+		if time.Since(since) >= discoveryTimeout && !s.seen(key) {
+			texts = append(texts, plain.Line(n.String()))
+		}
+	}
+	return texts
 }
 
 // teamTaskNotes tells a user without data which data the team needs, and how to add it.

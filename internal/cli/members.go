@@ -133,6 +133,7 @@ func showMemberNotes(team api.Members) {
 		}
 	}
 	show(append(describe.MemberNotes(team), describe.FindingNotes(team.Differences)...)...)
+	show(team.NoteList()...)
 	showTunnelProblem(team)
 	if team.JoinProblem != "" {
 		say("NOT joined: %s", team.JoinProblem)

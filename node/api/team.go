@@ -45,6 +45,8 @@ type Members struct {
 
 	TeamTask    *TeamTask `json:"team_task,omitempty" description:"what teammates predict, if this node is trained on Iris and they are not (since 0.10.0)"`
 	MembersOnly bool      `json:"members_only,omitempty" description:"this node or a teammate gives no vote to clients without the password (since 0.10.0)"`
+
+	Noted // about the team as a whole
 }
 
 // A MemberKey identifies a member.

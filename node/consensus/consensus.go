@@ -134,7 +134,7 @@ func newRound(view *team.View, asked input.Rows, o Options) *Round {
 		r.ids = sync.OnceValue(func() []string { return view.IDsOf(asked) })
 	}
 	if !o.Here { // a local round would not ask them anyway
-		r.Away = awayFrom(view)
+		r.Away = AwayFrom(view)
 	}
 	if !slices.ContainsFunc(view.Voters[1:], r.canAsk) {
 		r.Options.MinTimeout = max(o.MinTimeout, ownModelTimeout)

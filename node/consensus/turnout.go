@@ -89,9 +89,9 @@ type Away struct {
 	JustGone int // how many of them were online today or yesterday
 }
 
-// awayFrom skips a teammate whose name a current member has, and one that shut down on purpose before yesterday and
-// lends no copy of its model.
-func awayFrom(view *team.View) (away Away) {
+// AwayFrom finds them. It skips a teammate whose name a current member has, and one that shut down on purpose before
+// yesterday and lends no copy of its model.
+func AwayFrom(view *team.View) (away Away) {
 	if len(view.Away) == 0 {
 		return away
 	}

@@ -42,7 +42,7 @@ func examples(isFull bool) (values []any) {
 	values = append(values, "members", []string{"bo", "cy"}, "features", []string{"age", "sex"}, "error", 3.2, "own", 7,
 		"typo", "agee", "labelled", 12, "without", "cy", "way", "higher", "cause", "Their id is not among the lent ids")
 	for _, name := range strings.Fields("number answers swapped bound frozen silenced measured taught anyone lend shared " +
-		"centroids stand_in persons scored some key pending ids packed empty") {
+		"centroids stand_in persons scored some key pending ids packed empty members_only") {
 		values = append(values, name, true)
 	}
 	return values
@@ -61,6 +61,8 @@ var (
 	matchByID = advice.MatchByID("id", "id")
 )
 
+const withTunnel = "caucus serve --node cy --tunnel srv.us"
+
 // fixes has what the checks may attach to a note.
 var fixes = map[*note.Kind][]advice.Advice{
 	note.Muted:              {trust, advice.FixWeights},
@@ -73,6 +75,9 @@ var fixes = map[*note.Kind][]advice.Advice{
 	note.MissesRareClass:    {advice.Balance, advice.LowerThreshold},
 	note.NoInterval:         {advice.LabelRows},
 	note.AssumedProbability: {advice.ReadProbabilities},
+	note.SoleRelay:          {advice.OpenTunnel(withTunnel), advice.AskForTunnel},
+	note.LostRelay:          {advice.Reconnect(withTunnel), advice.Rejoin(`--join "https://bo.test/#join=TOKEN"`)},
+	note.HalfOffline:        {advice.Retire},
 	note.Choice:             {advice.ForAnyone},
 	note.ChooseFor:          {advice.ForAnyone, advice.ForMe},
 }

@@ -17,4 +17,15 @@ var (
 	Copies       = hint("copies", "{{list .members}} are copies of one model, and share one vote")
 )
 
+// Notes on how the members reach each other.
+var (
+	SoleRelay = warning("sole_relay", "Some members reach each other only through {{.member}}. A second tunnel keeps them "+
+		"together while {{.member}} is offline, but anyone on the Internet can then "+
+		"{{if .members_only}}reach{{else}}query{{end}} its node")
+	LostRelay = warning("lost_relay",
+		`{{names .members}} {{ifOne .members "was" "were"}} reached through {{.member}}, who is offline`)
+	HalfOffline = warning("half_offline",
+		"No prediction is confident while half of the team is offline: {{names .members}}")
+)
+
 const tableFaults = ", which may have swapped classes, another unit or another population. "

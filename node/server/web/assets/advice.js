@@ -10,6 +10,7 @@ const target = "“Target column”";
 const reading = "“Import options”";
 const handOut = "“Hand out my table”";
 const here = "“Predict locally”";
+const tunnel = "“Open a tunnel to the Internet”";
 const lend = "“Lend my model”";
 
 /**
@@ -65,7 +66,12 @@ export const sentences = {
   predict_here: () => `To keep them on this machine, turn on ${here} under “Privacy”.`,
 
   use_upstream: () => "A Flask app cannot be joined.",
-  close_tunnel: () => "Turn off “Open a tunnel to the Internet”.",
+  close_tunnel: () => `Turn off ${tunnel}.`,
+  open_tunnel: () => `To open one, turn on ${tunnel} under “Privacy”.`,
+  ask_for_tunnel: () => `To open one, a teammate turns on ${tunnel} under “Privacy”.`,
+  reconnect: () => `To reconnect, turn on ${tunnel} under “Privacy”, and send them the new link. Anyone can then reach this node.`,
+  rejoin: () => "To reconnect, press “Invite”, and ask them to join again with its link.",
+  retire: () => "Retire each that will not return: caucus doctor shows the command.",
 };
 
 const hintedFlags = "admin answers as data drop for groups hand-out here ignore join label lend members-only model name " +

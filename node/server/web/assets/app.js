@@ -18,6 +18,7 @@ import { canVote, showMembers, showMemberWeights } from "./members.js";
 import { disableUnfitKinds } from "./model.js";
 import { monitorTeam } from "./monitor.js";
 import { tellOfTable } from "./newtable.js";
+import { showTeamNotes } from "./notes.js";
 import { askAbout, makePhotoBox } from "./photo.js";
 import { makePrivacy, showLocked, showPrivacy } from "./privacy.js";
 import { showMarks } from "./marks.js";
@@ -42,6 +43,7 @@ const show = {
     showInvitation(news);
     showMembers(news);
     showAdmin(news);
+    showTeamNotes(news);
     showTeam({ size: news.members.filter(canVote).length });
     offerRejoining(Boolean(news.link_outdated), news.removed_by);
     showTunnel(news.tunnel_problem);

@@ -1,6 +1,6 @@
 // The notes of a reply: its warnings stand in a banner, and its hints are folded away.
 import { wordNote } from "./advice.js";
-import { el, prose, warnings } from "./dom.js";
+import { banner, el, fill, prose, warnings } from "./dom.js";
 
 /**
  * @typedef {import("./advice.js").NoteDetail} NoteDetail
@@ -32,3 +32,9 @@ export function hintsIn(notes) {
     el("summary", null, `Hints (${texts.length})`),
     texts.map((text) => el("p", null, prose(text))));
 }
+
+/**
+ * showTeamNotes takes the reply of GET /members.
+ * @param {Noted} team
+ */
+export const showTeamNotes = (team) => fill("team-notes", banner(warningsIn(notesOf(team))));

@@ -1,0 +1,65 @@
+package cluster
+
+import (
+	"slices"
+
+	"caucus/cluster/identity"
+	"caucus/cluster/reach"
+)
+
+// hasTunnel reports whether a member has an address outside its local network: that of a tunnel, or a reverse proxy.
+func (m Member) hasTunnel() bool { return m.URL != "" && m.isPublic || reach.IsTunnel(m.URL) }
+
+// SoleRelay returns the member without which some online members would lose each other: it relays between them, and
+// has the only tunnel that this node can use. That may be this node.
+func (c *Cluster) SoleRelay() (relay Member, ok bool) {
+	connected := c.sessions.Peers()
+	hasUsableTunnel := func(m *Member, _ *peerState, here bool) bool {
+		return here && !m.Left && connected[m.ID] == "" && m.hasTunnel()
+	}
+	tunnels := c.others(hasUsableTunnel)
+	if c.config.Public() != "" {
+		return c.Self(), len(tunnels) == 0 && c.sessions.IsRelaying()
+	}
+	if len(tunnels) != 1 {
+		return Member{}, false
+	}
+	relay = tunnels[0]
+	isBehindRelay := func(m *Member, _ *peerState, _ bool) bool { return !m.Left && connected[m.ID] == relay.ID }
+	return relay, len(c.others(isBehindRelay)) > 0
+}
+
+// LostRelay returns an offline member through whose tunnel this node has last reached others, and the names of those
+// who are still out of reach. They may well be running. It returns no names if there is no such member.
+func (c *Cluster) LostRelay() (relay Member, cutOff []string) {
+	offline := c.others(func(m *Member, _ *peerState, _ bool) bool { return !m.Online })
+	for _, m := range offline {
+		i := slices.IndexFunc(offline, func(other Member) bool { return other.ID == m.lastRelay })
+		if m.Left || i < 0 || cutOff != nil && offline[i].ID != relay.ID {
+			continue
+		}
+		relay = offline[i]
+		cutOff = append(cutOff, m.Name)
+	}
+	return relay, cutOff
+}
+
+// trackRelay keeps Member.lastRelay up to date.
+func (p *pass) trackRelay(k *peerState) {
+	if relay, here := p.connected[k.ID]; here {
+		k.lastRelay = p.ifTunnel(relay)
+		return
+	}
+	// If the relay outlasts the member, it is not why the member is missing.
+	if _, isRelayHere := p.connected[k.lastRelay]; isRelayHere && p.now.Sub(k.lastSeen) > p.minute() {
+		k.lastRelay = ""
+	}
+}
+
+// ifTunnel returns id if that member has a tunnel, and otherwise "".
+func (s *roster) ifTunnel(id identity.ID) identity.ID {
+	if k := s.known[id]; k != nil && k.hasTunnel() {
+		return id
+	}
+	return ""
+}
