@@ -155,6 +155,9 @@ func New(config Config) (*Cluster, error) {
 	currentToken := func() identity.Token { token, _ := config.Folder.Token(); return token }
 	c.multicast = nearby.New(config.Port, currentToken, c.teamTokens)
 	c.load()
+	for _, link := range config.Links { // one is enough to join, but the others' members may need the web proxy, too
+		c.typed[link.URL] = c.typed[link.URL] || !link.Discovered
+	}
 	c.sessions = session.New(session.Config{
 		Folder:     config.Folder,
 		URLs:       c.addresses,

@@ -5,8 +5,12 @@ package tests
 import (
 	"context"
 	"net"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
@@ -80,7 +84,18 @@ func TestCompose(t *testing.T) {
 		ask(service, api.StatusOK, 3)
 	}
 
-	compose("down")
+	setenv := func(variable string) { environment = append(environment, variable) }
+	ports["outside"] = joinFromOutside(t, ports["knn"], compose, setenv)
+	for service := range ports {
+		ask(service, api.StatusOK, 4)
+	}
+	setenv("CAUCUS_TUNNEL=127.0.0.1:1") // no SSH server is there, but doctor shows that knn tries
+	compose("up", "--wait", "--detach")
+	if found := compose("exec", "-T", "knn", "/caucus", "doctor"); !strings.Contains(found, "no SSH server answers at") {
+		t.Errorf("knn opens no tunnel: %s", found)
+	}
+
+	removeAll()
 	const replicas = 8
 	compose("up", "--wait", "--detach", "--scale", "replica="+strconv.Itoa(replicas), "replica")
 	for i := 1; i <= replicas; i++ {
@@ -120,6 +135,33 @@ func TestCompose(t *testing.T) {
 		docker(t, "network", "connect", "--alias", "replica", "caucus-test_default", container)
 	}
 	askReplicas(4)
+}
+
+// joinFromOutside restarts knn with the public URL of a forwarder, as ngrok is one, and starts a teammate on the host that
+// joins by knn's invitation. It returns that teammate's port.
+func joinFromOutside(t *testing.T, knnPort string, compose func(...string) string, setenv func(string)) (port string) {
+	forwarder := httptest.NewServer(httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: "127.0.0.1:" + knnPort}))
+	t.Cleanup(forwarder.Close)
+	setenv("CAUCUS_PUBLIC_URL=" + forwarder.URL)
+	compose("up", "--wait", "--detach")
+	invitation := compose("exec", "-T", "knn", "/caucus", "invite")
+	if !strings.Contains(invitation, `--join "`+forwarder.URL+"/#join=") {
+		t.Fatalf("the invitation does not lead to %s: %s", forwarder.URL, invitation)
+	}
+
+	home := t.TempDir()
+	program := filepath.Join(home, "caucus")
+	compose("cp", "knn:/caucus", program)
+	port = freePorts(t, "outside")["outside"]
+	teammate := exec.CommandContext(t.Context(), program, "serve", "--listen", "127.0.0.1:"+port, "--join", invitation)
+	teammate.Env = []string{"HOME=" + home, "CAUCUS_STATE_DIR=" + home}
+	teammate.Stdout = t.Output()
+	teammate.Stderr = teammate.Stdout
+	if err := teammate.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = teammate.Wait() }) // it is killed, which is an error
+	return port
 }
 
 func docker(t *testing.T, args ...string) {

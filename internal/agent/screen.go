@@ -33,7 +33,7 @@ type screen struct {
 	tunnel     string
 	worth      api.Worth
 	invited    []string // the join links that need not be printed again
-	invitation string // as printed last
+	invitation string   // as printed last
 	notes      map[string]bool
 	events     *event.Reader
 	pending    []api.Event // the events that wait to be printed

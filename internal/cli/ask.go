@@ -71,7 +71,7 @@ func (a *asker) find(running []api.Running) (*api.Client, error) {
 	if _, err := net.LookupHost(a.node); err != nil && !strings.ContainsAny(a.node, ".:/") {
 		return nil, fmt.Errorf(`no node named %q is running on this machine. For a remote node, give its URL: "caucus members" shows it`, a.node)
 	}
-	links, _ := identity.FindLinks(a.node) // --node also accepts a teammate's invitation
+	links, _ := identity.FindLinks(a.node)        // --node also accepts a teammate's invitation
 	for _, link := range slices.Backward(links) { // the first is the inviter's
 		if link.Token != nil {
 			a.node = link.URL

@@ -66,7 +66,9 @@ func expectNote(t *simulation.T, l *laptop.Laptop, text, fix string) {
 	t.Helper()
 	expectText(t, membersOf(t, l).Notes, text, fix)
 	findings, err := l.API().Doctor(t.Context())
-	isNote := func(f api.Finding) bool { return !f.OK && strings.Contains(f.What, text) && strings.Contains(f.Do, fix) }
+	isNote := func(f api.Finding) bool {
+		return !f.OK && strings.Contains(f.What, text) && strings.Contains(f.Do, fix)
+	}
 	if err != nil || !slices.ContainsFunc(findings, isNote) {
 		t.Errorf("doctor at %s lacks %q: %+v, %v", l.Name, text, findings, err)
 	}
