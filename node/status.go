@@ -206,8 +206,8 @@ func (n *Node) searchHelp(here, names []string) string {
 }
 
 // outsideContainer says how others reach a node in a container. It names no command, since a file usually starts it.
-const outsideContainer = "Others need a tunnel (--tunnel srv.us), or a published port (--public-url http://HOST:PORT). " +
-	"In Compose, set CAUCUS_TUNNEL or CAUCUS_PUBLIC_URL."
+const outsideContainer = "Others need a tunnel (--tunnel srv.us), " +
+	"or a published port (--public-url http://HOST:PORT). In Compose, set CAUCUS_TUNNEL or CAUCUS_PUBLIC_URL."
 
 // LinkNote returns a warning if some teammates may be unable to use the join link, and otherwise "".
 func (n *Node) LinkNote() string {

@@ -4,6 +4,8 @@ package tests
 
 import (
 	"context"
+	"io"
+	"log"
 	"net"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -137,10 +139,12 @@ func TestCompose(t *testing.T) {
 	askReplicas(4)
 }
 
-// joinFromOutside restarts knn with the public URL of a forwarder, as ngrok is one, and starts a teammate on the host that
-// joins by knn's invitation. It returns that teammate's port.
+// joinFromOutside restarts knn with the public URL of a forwarder, as ngrok is one, and starts a teammate on the host
+// that joins by knn's invitation. It returns that teammate's port.
 func joinFromOutside(t *testing.T, knnPort string, compose func(...string) string, setenv func(string)) (port string) {
-	forwarder := httptest.NewServer(httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: "127.0.0.1:" + knnPort}))
+	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: "127.0.0.1:" + knnPort})
+	proxy.ErrorLog = log.New(io.Discard, "", 0) // the teammate keeps calling after knn has stopped
+	forwarder := httptest.NewServer(proxy)
 	t.Cleanup(forwarder.Close)
 	setenv("CAUCUS_PUBLIC_URL=" + forwarder.URL)
 	compose("up", "--wait", "--detach")

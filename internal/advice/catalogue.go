@@ -94,9 +94,11 @@ var (
 	UseUpstream = Advice{Code: "use_upstream", Text: "For a Flask app, use --upstream instead of --join"}
 	CloseTunnel = Advice{Code: "close_tunnel", Text: "Start with --tunnel="}
 
-	AskForTunnel = Advice{Code: "ask_for_tunnel", Text: "To open one, a teammate restarts with: caucus serve --tunnel srv.us"}
+	AskForTunnel = Advice{Code: "ask_for_tunnel", Text: "To open one, a teammate restarts with: " + serveWithTunnel}
 	Retire       = Advice{Code: "retire", Text: "For each that will not return, run: caucus remove NAME --keep-token"}
 )
+
+const serveWithTunnel = "caucus serve --tunnel srv.us"
 
 // OpenTunnel advises a second tunnel. command restarts the node with one.
 func OpenTunnel(command string) Advice {

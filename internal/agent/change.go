@@ -132,7 +132,8 @@ func (h *runner) replace(ctx context.Context, next *plan, sent string) error {
 	if hiddentest.LastSent(h.folder) != sent {
 		h.node, err = nil, errTableLeft
 	} else if err = h.start(ctx, next); err == nil && joins {
-		_ = awaitJoin(ctx, h.node, silenceTimeout) // CheckLinks has just passed; if joining fails now, the node reports it and retries
+		// CheckLinks has just passed. If joining fails now, the node reports it and retries.
+		_ = awaitJoin(ctx, h.node, silenceTimeout)
 		err = ctx.Err()
 	}
 	if err == nil {

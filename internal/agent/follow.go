@@ -57,7 +57,9 @@ func (h *Host) awaitOffer(ctx context.Context, config node.Config, model spec, t
 		return ask(settings.OrganiserLinks(config.Folder.Path("")))
 	}
 	start := time.Now()
-	if link, offer := ask(config.Join); link != nil || time.Since(start) >= timeout { // a search would begin with the same call
+	link, offer := ask(config.Join)
+	hasTimedOut := time.Since(start) >= timeout // so would a search, which begins by calling the same address
+	if link != nil || hasTimedOut {
 		return link, offer
 	}
 	search, cancel := context.WithTimeout(ctx, timeout)

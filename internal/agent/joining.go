@@ -45,8 +45,8 @@ func (h *runner) hasSettingsForNewTeam(d resume.Decision) bool {
 // silenceTimeout is how long a start waits for a team that does not respond, in all. The join then stays pending.
 const silenceTimeout = 12 * time.Second
 
-// awaitJoin waits for the node's first attempt to join, unless no teammate has responded within timeout. It returns only
-// a failure that the node would not retry.
+// awaitJoin waits for the node's first attempt to join, unless no teammate has responded within timeout. It returns
+// only a failure that the node would not retry.
 func awaitJoin(ctx context.Context, n *node.Node, timeout time.Duration) error {
 	silence := time.After(max(timeout, time.Second))
 	for {

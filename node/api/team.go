@@ -18,7 +18,7 @@ const (
 type Members struct {
 	Self       string   `json:"self" description:"id of this node"`
 	JoinLink   string   `json:"join_link" description:"the team's join link; it contains the token, so keep it secret"`
-	Invitation string   `json:"invitation" description:"the arguments of caucus serve with which teammates join; --join has up to three links"`
+	Invitation string   `json:"invitation" description:"the arguments of caucus serve with which teammates join"`
 	Members    []Member `json:"members" nullable:"false" description:"all members, this node first"`
 
 	InvitationNote string `json:"invitation_note,omitempty" description:"what teammates should know before they use the invitation"`

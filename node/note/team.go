@@ -19,8 +19,8 @@ var (
 
 // Notes on how the members reach each other.
 var (
-	SoleRelay = warning("sole_relay", "Some members reach each other only through {{.member}}. A second tunnel keeps them "+
-		"together while {{.member}} is offline, but anyone on the Internet can then "+
+	SoleRelay = warning("sole_relay", "Some members reach each other only through {{.member}}. "+
+		"A second tunnel keeps them together while {{.member}} is offline, but anyone on the Internet can then "+
 		"{{if .members_only}}reach{{else}}query{{end}} the node that opens it")
 	LostRelay = warning("lost_relay",
 		`{{names .members}} {{ifOne .members "was" "were"}} reached through {{.member}}, who is offline`)

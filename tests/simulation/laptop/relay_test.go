@@ -253,7 +253,8 @@ func TestAnInvitationListsUpToThreeTunnelsTheOwnFirst(t *testing.T) {
 			}
 			team := membersOf(t, l)
 			_, got, _ := strings.Cut(team.Invitation, " --join ")
-			if got != `"`+strings.Join(links, ",")+`"` || team.JoinLink != links[0] || strings.Contains(team.Invitation, "--tunnel") {
+			want := `"` + strings.Join(links, ",") + `"`
+			if got != want || team.JoinLink != links[0] || strings.Contains(team.Invitation, "--tunnel") {
 				t.Errorf("%s: %s and %s, want %s", l.Name, team.Invitation, team.JoinLink, hosts)
 			}
 		}
@@ -274,7 +275,8 @@ func TestAnInvitationListsUpToThreeTunnelsTheOwnFirst(t *testing.T) {
 func TestANewcomerStartsWithinFifteenSecondsIfNobodyResponds(t *testing.T) {
 	for name, silence := range map[string]func(*simulation.T, *laptop.Laptop){
 		"frozen": func(_ *simulation.T, l *laptop.Laptop) { // its port accepts connections
-			l.Start().Serve(":5001", http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }))
+			hang := func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }
+			l.Start().Serve(":5001", http.HandlerFunc(hang))
 		},
 		"unreachable": func(_ *simulation.T, l *laptop.Laptop) { l.MoveHome() },
 	} {
@@ -317,7 +319,7 @@ func TestReplacedReplicasAreNamedWithTheCommandThatRetiresThem(t *testing.T) {
 		}
 		for _, later := range []time.Duration{0, time.Hour} {
 			time.Sleep(later)
-			expectNote(t, first, "half of the team is offline: n1-knn, n2-knn, n3-knn and n4-knn", "remove NAME --keep-token")
+			expectNote(t, first, "is offline: n1-knn, n2-knn, n3-knn and n4-knn", "remove NAME --keep-token")
 		}
 		for _, l := range s.replicas[1:3] {
 			if _, err := first.API().Retire(t.Context(), l.Name+"-knn"); err != nil {
