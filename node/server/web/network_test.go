@@ -7,6 +7,9 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"strings"
 	"testing"
 
@@ -141,6 +144,30 @@ func TestDiagramShowsJoinsRelaysVotesAndFailures(t *testing.T) {
 	ana.Close()
 	p.see("#network-caption", "last known state")
 	p.holds(has("#network.is-stale") + " !== null")
+}
+
+func TestTeamTabWarnsOfASoleRelayAndOfItsLoss(t *testing.T) {
+	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+	tunnel := httptest.NewUnstartedServer(nil)
+	t.Cleanup(tunnel.Close)
+	address := tunnel.Listener.Addr().String()
+	host := contestant(t, "bo", 3)
+	host.PublicURL = "http://" + address
+	bo := startNode(t, host, nil)
+	tunnel.Config.Handler = httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: addressOf(bo)})
+	tunnel.Start()
+	startAtHome := func(c node.Config) *node.Node {
+		c.Machine = machine.This()
+		c.Machine.Network = &firewall{Network: c.Machine.Network, cut: t.Context(), allowed: address}
+		return startNode(t, c, []*node.Node{bo})
+	}
+	p := openInFront(t, startAtHome(contestant(t, "ana", 5)).WebUILink())
+	p.watchTeam()
+	startAtHome(contestant(t, "cy", 7))
+	p.see("#team-notes", "only through bo")
+	p.see("#team-notes", "Open a tunnel to the Internet")
+	bo.Close()
+	p.see("#team-notes", "cy was reached through bo, who is offline")
 }
 
 // Each laptop knows one species, so a row's weights are far from the average ones.
