@@ -30,6 +30,9 @@ type LeakCheck struct {
 
 	// FailsSelfCheck means that the model fails on its own training rows, as if its scaler were missing. Since format 10.
 	IsUnfit bool `json:"unfit,omitempty"`
+
+	// Loss is the error rate or MAE of the out-of-fold predictions if Passed, with two digits. It is 0 before format 11.
+	Loss float64 `json:"loss,omitempty"`
 }
 
 // FailsSelfCheck reports whether m's model fails on its own training rows, and the user does not vouch for it.

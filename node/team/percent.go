@@ -72,6 +72,7 @@ func (p *Profile) inUnitOf(other ml.Card) *Profile {
 	}
 	if n := card.Number; n != nil {
 		card.Number = &ml.NumberCard{Error: f * n.Error, Most: f * n.Most}
+		card.LeakCheck.Loss *= f
 		card.Number.Min, card.Number.Max, card.Number.Typical = f*n.Min, f*n.Max, f*n.Typical
 	}
 	converted := NewProfile(card, p.version, p.model)

@@ -24,6 +24,7 @@ import (
 	"cmp"
 	"context"
 	"maps"
+	"math"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -161,10 +162,30 @@ func (h *Votes) receive(ctx context.Context) {
 		h.team.SetFolds(team.FoldsReported)
 	case given.Checked:
 		cells := h.digestOfColumns(h.team.CurrentView().Self.ID, ml.Names(h.Table.Columns))
-		h.team.SetCheckedFolds(team.FoldsReady, team.LeakCheck{Passed: true, Cells: cells})
+		h.team.SetCheckedFolds(team.FoldsReady, team.LeakCheck{Passed: true, Cells: cells, Loss: h.loss(own)})
 	default:
 		h.team.SetFolds(team.FoldsReady)
 	}
+}
+
+// loss returns team.LeakCheck.Loss. It is 0 for so few rows that it could reveal one.
+func (h *Votes) loss(votes byRow) float64 {
+	self := h.team.CurrentView().Self
+	if len(votes) < max(weight.MinRows, self.Least) {
+		return 0
+	}
+	sum := 0.0
+	for row, p := range votes {
+		if h.Table.Numbers != nil {
+			sum += math.Abs(p.Number - h.Table.Numbers[row])
+		} else if p.Label != ml.MatchLabel(self.Labels, self.Label(h.Table.TargetText(row))) {
+			sum++
+		}
+	}
+	if math.IsInf(sum, 0) { // JSON has no such number
+		return 0
+	}
+	return ml.RoundSignificant(sum/float64(len(votes)), 2)
 }
 
 // Rows returns the indexes of the rows that have an out-of-fold prediction, ordered by SortByKey. Call it only once the votes are

@@ -29,7 +29,7 @@ func gainCells(gains []api.Gain, minErrors int) [][]string {
 	}
 	if slices.ContainsFunc(gains, func(g api.Gain) bool { return g.Number }) {
 		rows[0] = []string{"MEMBER", "ROWS", "MAE ALONE", "MAE TOGETHER", ""}
-		format = func(mae float64, _ int) string { return ml.Thousands(ml.Round(mae, 0)) }
+		format = func(mae float64, _ int) string { return ml.Thousands(ml.Round(mae, mae)) }
 	}
 	for _, g := range gains {
 		row := []string{g.Name, "-", "-", "-", gainRemark(g)}

@@ -156,7 +156,7 @@ func (e *Evidence) claimOf(voter int, own, file []Row, trustsOwn bool) claim {
 	gain, reference := c.reference.minus(c.losses).sample(), c.reference.sample().mean
 	expected := reference
 	mayBeLuck := false
-	if own, ok := cardLoss(e.View.Voters[voter]); ok {
+	if own, ok := e.cardLoss(e.View.Voters[voter]); ok {
 		expected = min(expected, own)
 		mayBeLuck = !c.isBelowCard(e.View.Voters[voter], own)
 	} else if auto := baseline.sample(); auto.rows > 0 {
@@ -185,17 +185,23 @@ func (c claim) isBelowCard(m *team.Member, loss float64) bool {
 	}
 	claimed := c.losses.sample()
 	ofDifference := variance / claimed.rows
-	if m.Tested > 0 {
-		ofDifference += variance / float64(m.Tested)
+	tested := m.Tested
+	if isCheckedElsewhere(m) {
+		tested = m.Rows
+	}
+	if tested > 0 {
+		ofDifference += variance / float64(tested)
 	}
 	return loss-claimed.mean > zSignificant*math.Sqrt(ofDifference)
 }
 
 // cardLoss returns the loss stated on a member's model card, as an independent check of the member's votes. ok is false if
-// the card is no such check: a notebook computes its loss from those very votes, and a table with this node's target column
-// but other features may leak the target.
-func cardLoss(m *team.Member) (loss float64, ok bool) {
+// the card is no such check: a notebook with this node's table computes its loss from those very votes, and a table with
+// this node's target column but other features may leak the target.
+func (e *Evidence) cardLoss(m *team.Member) (loss float64, ok bool) {
 	switch {
+	case e.SendsRows && isCheckedElsewhere(m): // else a notebook would be suspected for having more rows than this node
+		return m.LeakCheck.Loss, true
 	case m.Profile == nil || !m.IsBuiltIn() || m.Match == team.SameOrder || m.Match == team.SameIDs:
 		return 0, false
 	case m.Match == team.SameCells: // Caucus cross-validated it on our table, so trust it: no loss can fall below an expected 0
@@ -204,6 +210,11 @@ func cardLoss(m *team.Member) (loss float64, ok bool) {
 		return m.Number.Error, m.Number.Error > 0
 	}
 	return 1 - m.Accuracy, m.Accuracy > 0
+}
+
+// isCheckedElsewhere reports whether m is a notebook that Caucus has cross-validated on another table.
+func isCheckedElsewhere(m *team.Member) bool {
+	return m.Profile != nil && m.Match == team.OtherTable && m.LeakCheck.Passed
 }
 
 // NeedsBaseline reports whether the "auto" model must be cross-validated on this node's table. Its votes stand in if this
@@ -215,7 +226,7 @@ func (e *Evidence) NeedsBaseline(file []Row) bool {
 		return false
 	}
 	for j, c := range e.claims(file) {
-		if _, ok := cardLoss(e.View.Voters[j]); c.isSuspected && !ok {
+		if _, ok := e.cardLoss(e.View.Voters[j]); c.isSuspected && !ok {
 			return true
 		}
 		if m := e.View.Voters[j]; j > 0 && m.CanVote() && !m.IsTrusted && OriginOnTrainingRows(m) == vote.Reported {

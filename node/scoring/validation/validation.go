@@ -61,6 +61,7 @@ type Evidence struct {
 
 	LabelledCount int   // number of labelled rows, including those that no model can answer
 	TableRows     int   // number of rows in this node's whole table; 0 if it has none
+	SendsRows     bool  // --send-rows
 	Failed        bool  // a member did not answer, and will be asked again later
 	Problem       error // why the table could not be used
 }
