@@ -125,7 +125,6 @@ func (h *runner) replace(ctx context.Context, next *plan, sent string) error {
 	undoJoin := h.saveJoin(next.Record)
 	if !joins {
 		next.config.Join = old.config.Join
-		next.config.AvoidsOldTeam = next.config.AvoidsOldTeam || old.config.AvoidsOldTeam
 	}
 	old.config.Admin = false // it has founded its team already, and may have left that since
 	h.node.Close()

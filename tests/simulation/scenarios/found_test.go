@@ -386,3 +386,15 @@ func TestARowWithAnUnknownCategoryIsExplainedWithItsOwnWeights(t *testing.T) {
 		cy asks
 	`)
 }
+
+func TestANodeReturnsToItsOldTeamOnceItsNewSettingsAreUndone(t *testing.T) {
+	play(t, `
+		ana types data=own
+		bo types data=own join=ana
+		ana clicks
+		ana types lend=true join=nowhere
+		ana clicks lend=false
+		all calm
+		ana types
+	`)
+}
