@@ -59,7 +59,7 @@ func (c *Cluster) admits(id identity.ID, since TeamTag) bool {
 }
 
 // Introduce adds an absent member that a teammate has named, unless it was removed. The member is then listed by Away, and
-// can be removed by its name.
+// can be removed by its name. That gives it no right to the next token; see Cluster.rights.
 func (c *Cluster) Introduce(id identity.ID, name string, since TeamTag) {
 	c.introduce(id, name, since, false)
 }

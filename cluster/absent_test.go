@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"caucus/cluster"
 	"caucus/cluster/identity"
 )
 
@@ -26,7 +27,7 @@ func TestAnAbsentMemberStaysAdmittedDuringRemovals(t *testing.T) {
 	})
 	for range 10 {
 		ana.Introduce(identity.Generate().ID(), "ben", since)
-		if _, _, err := ana.Remove(t.Context(), "ben", false); err != nil {
+		if _, _, err := ana.Remove(t.Context(), "ben", cluster.Keep{}); err != nil {
 			t.Fatal(err)
 		}
 	}

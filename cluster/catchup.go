@@ -35,22 +35,28 @@ func (m membership) Admits(peer identity.ID) bool {
 	return m.c.mayConnect(peer)
 }
 
-func (m membership) Offer(peer identity.ID, tokenNumber uint64) []byte {
-	text, _ := json.Marshal(m.c.offerFor(peer, tokenNumber)) // cannot fail for these types
+func (m membership) Offer(peer identity.ID) []byte {
+	text, _ := json.Marshal(m.c.offerFor(peer)) // cannot fail for these types
 	return text
 }
 
-func (m membership) Receive(peer identity.ID, text []byte) bool {
+func (m membership) Receive(peer identity.ID, tokenNumber uint64, text []byte) bool {
 	var theirs offer
 	if json.Unmarshal(text, &theirs) != nil {
 		return false
 	}
-	m.c.takeOffer(peer, theirs)
+	if m.c.takeOffer(peer, theirs) == ledger.Unrelated {
+		m.c.noteOtherToken(peer, tokenNumber)
+	}
 	own, _ := m.c.config.Folder.Token()
 	return theirs.Chain.Head().Token == ledger.IDOf(own) && theirs.Chain.Head().Lists(peer)
 }
 
-func (c *Cluster) offerFor(peer identity.ID, tokenNumber uint64) (o offer) {
+func (m membership) Mismatch(peer identity.ID, tokenNumber uint64) {
+	m.c.noteOtherToken(peer, tokenNumber)
+}
+
+func (c *Cluster) offerFor(peer identity.ID) (o offer) {
 	c.tokenMu.Lock()
 	defer c.tokenMu.Unlock()
 	c.mu.Lock()
@@ -62,7 +68,11 @@ func (c *Cluster) offerFor(peer identity.ID, tokenNumber uint64) (o offer) {
 	if !wasMember || h.Departures.HasLeft(peer) {
 		return o
 	}
-	o.Chain = h.Chain.VisibleTo(peer, tokenNumber)
+	var proved ledger.TokenID
+	if isKnown {
+		proved = c.known[peer].provedToken
+	}
+	o.Chain = h.Chain.VisibleTo(peer, proved)
 	if head := h.Chain.Head(); head.Lists(peer) && head.Token == ledger.IDOf(token) {
 		o.Token = token.String()
 		o.Tags = c.teamTags()
@@ -71,17 +81,19 @@ func (c *Cluster) offerFor(peer identity.ID, tokenNumber uint64) (o offer) {
 }
 
 // takeOffer acts on a peer's rotations. If that changes the token, all sessions end, so that those peers catch up too.
-func (c *Cluster) takeOffer(from identity.ID, theirs offer) {
+func (c *Cluster) takeOffer(from identity.ID, theirs offer) ledger.Verdict {
 	c.tokenMu.Lock()
 	defer c.tokenMu.Unlock()
 	before := c.TeamTag()
 	peers := c.sessions.Peers()
-	if _, err := c.applyOffer(from, theirs); err != nil {
+	verdict, err := c.applyOffer(from, theirs)
+	if err != nil {
 		c.config.Log.Debug("taking a member's removals failed", "id", from, "error", err)
 	}
 	if c.TeamTag() != before {
 		c.reconnect(peers)
 	}
+	return verdict
 }
 
 func (c *Cluster) reconnect(peers map[identity.ID]identity.ID) {
@@ -114,8 +126,7 @@ func (c *Cluster) applyOffer(from identity.ID, theirs offer) (ledger.Verdict, er
 	case ledger.Merge:
 		return verdict, c.merge(fork, theirs.Tags)
 	case ledger.Split:
-		head := fork.Theirs.Head()
-		c.noteConflict(Conflict{By: head.Author, ByName: authorName(head), IsSplit: true})
+		c.noteSplit(fork)
 		c.refuse(from)
 	case ledger.Keep:
 		if len(fork.Theirs) > 0 {

@@ -52,7 +52,7 @@ func (r roster) wake(names string) {
 
 func (r roster) removeKeeping(by, name string) {
 	r.t.Helper()
-	if _, _, err := r.nodes[by].Remove(r.t.Context(), name, true); err != nil {
+	if _, _, err := r.nodes[by].Remove(r.t.Context(), name, cluster.Keep{Offline: true}); err != nil {
 		r.t.Error(err)
 	}
 	time.Sleep(15 * time.Second)

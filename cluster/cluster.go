@@ -33,7 +33,7 @@
 // Members that were offline catch up through signed records (package ledger). catchup.go exchanges those if the tokens
 // differ, and history.go if they are equal. rotate.go changes the token, departures.go handles leaves and retirements,
 // newtoken.go receives a removal while online, and removal_status.go says what the records mean for this node and its
-// links.
+// links. rights.go decides who may get the next token, and split.go handles removals that cannot be merged.
 package cluster
 
 import (
@@ -116,6 +116,8 @@ type Cluster struct {
 	saveMu    sync.Mutex        // guards saved
 	saved     map[string]string // last content written to each state file, by file name
 
+	signedTags func() map[identity.ID]TeamTag // see SetLenders
+
 	mu sync.Mutex // guards roster; no callback runs while it is held
 	roster
 }
@@ -137,6 +139,8 @@ const (
 	topicDigest    = "cluster/digest"    // carries a historyDigest
 	topicHistory   = "cluster/history"   // asks for a sharedHistory
 	topicDeparture = "cluster/departure" // carries a ledger.Departure
+
+	topicRights = "cluster/rights" // asks who has a right to the token with this seal; since release 0.11.0
 )
 
 // leavePermanently is the body of a topicBye message from a node that leaves the team permanently.
@@ -152,6 +156,7 @@ func New(config Config) (*Cluster, error) {
 	c.gate, c.released = openGate, make(chan struct{})
 	c.switching = make(chan struct{}, 1)
 	c.fetching = make(chan struct{}, 1)
+	c.signedTags = func() map[identity.ID]TeamTag { return nil }
 	c.wanted = c.newWanted(config.Links, config.Sources.TokenFile)
 	currentToken := func() identity.Token { token, _ := config.Folder.Token(); return token }
 	c.multicast = nearby.New(config.Port, currentToken, c.teamTokens)
@@ -177,6 +182,7 @@ func New(config Config) (*Cluster, error) {
 		return nil, err
 	}
 	c.ignoreOutdatedLinks()
+	c.settleByLink()
 	if !HasMembers(config.Folder) || !slices.ContainsFunc(config.Links, c.finder().IsForeign) {
 		c.release()
 	}
@@ -202,6 +208,7 @@ func (c *Cluster) handleOwnTopics() {
 	c.sessions.Handle(topicDigest, noAnswer(c.onDigest))
 	c.sessions.Handle(topicHistory, c.serveHistory)
 	c.sessions.Handle(topicDeparture, noAnswer(c.onDeparture))
+	c.sessions.Handle(topicRights, c.serveRights)
 }
 
 // Ask sends a request to a member's handler for the topic, and waits for the reply.

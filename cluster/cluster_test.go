@@ -155,7 +155,7 @@ func testRemove(t *simulation.T) {
 	old := ana.Link()
 	dan.stop(dan.Kill) // will miss the new token
 
-	removed, unconfirmed, err := ana.Remove(t.Context(), "ben", false)
+	removed, unconfirmed, err := ana.Remove(t.Context(), "ben", cluster.Keep{})
 	if err != nil || removed.ID != ben.Self().ID || !slices.Equal(unconfirmed, []string{"dan"}) {
 		t.Errorf("got %v, %v, %v", removed, unconfirmed, err)
 	}

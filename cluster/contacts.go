@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/ledger"
 	"caucus/cluster/state"
 )
 
@@ -36,6 +37,8 @@ type contact struct {
 
 	Missed   bool `json:"missed,omitempty"`    // this node changed its team token after it last met the member; since 0.6.0
 	NeverMet bool `json:"never_met,omitempty"` // see Member.NeverMet; since 0.7.0
+
+	Proved ledger.TokenID `json:"proved,omitempty"` // see peerState.provedToken; since 0.11.0
 }
 
 // HasMembers reports whether the node with this folder was in a team.
@@ -90,6 +93,7 @@ func (c *Cluster) load() {
 		return
 	}
 	c.saved[contactsFile] = string(b) // so that a restart needs no free disk space
+	token, _ := c.config.Folder.Token()
 	for _, saved := range contacts {
 		seen, _ := time.Parse(time.DateOnly, saved.Seen)
 		if id, err := identity.ParseID(string(saved.ID)); err == nil {
@@ -97,6 +101,10 @@ func (c *Cluster) load() {
 			c.onDisk = append(c.onDisk, saved)
 			k.Name, k.urls, k.lastSeen, k.Left, k.tokenChanged = saved.Name, saved.URLs, seen, saved.Left, saved.Missed
 			k.NeverMet = saved.NeverMet
+			k.provedToken = saved.Proved
+			if saved.Proved == "" && !saved.Missed && !saved.NeverMet { // saved by a release before 0.11.0
+				k.provedToken = ledger.IDOf(token)
+			}
 			for _, url := range saved.Typed {
 				c.typed[url] = true
 			}
@@ -143,7 +151,17 @@ func (c *Cluster) save() error {
 		}
 		if !k.lastSeen.IsZero() {
 			typed := slices.DeleteFunc(slices.Clone(k.urls), func(url string) bool { return !c.typed[url] })
-			contacts = append(contacts, contact{id, k.Name, k.urls, k.lastSeen.Format(time.DateOnly), typed, k.Left, k.tokenChanged, k.NeverMet})
+			contacts = append(contacts, contact{
+				ID:       id,
+				Name:     k.Name,
+				URLs:     k.urls,
+				Seen:     k.lastSeen.Format(time.DateOnly),
+				Typed:    typed,
+				Left:     k.Left,
+				Missed:   k.tokenChanged,
+				NeverMet: k.NeverMet,
+				Proved:   k.provedToken,
+			})
 		}
 	}
 	removed, tags := slices.Clone(c.removed), c.tags
@@ -153,7 +171,7 @@ func (c *Cluster) save() error {
 		admin = new(c.admin)
 	}
 	var records *history
-	if len(c.history.Chain)+len(c.history.Departures) > 0 {
+	if len(c.history.Chain)+len(c.history.Departures)+len(c.history.Disputes) > 0 {
 		records = new(c.history)
 	}
 	c.mu.Unlock()

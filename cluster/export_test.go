@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"encoding/json"
+	"sync/atomic"
 
 	"caucus/cluster/gossip"
 	"caucus/cluster/identity"
@@ -55,6 +56,18 @@ func (c *Cluster) ListAsRemoved(id identity.ID) {
 
 // RemoveTelling removes a member, but tells only one of the others.
 func (c *Cluster) RemoveTelling(removed, told Member) {
-	message, _ := c.commitRemoval(removed, false)
+	message, _ := c.commitRemoval(removed, keptOffline{})
 	_, _ = c.sessions.Ask(c.ctx, told.ID, topicToken, message)
+}
+
+// PrepareLies returns a function that makes this node claim to have met some members. Call it before Start.
+func (c *Cluster) PrepareLies() func(met map[identity.ID]string) {
+	var lie atomic.Pointer[rights]
+	c.sessions.Handle(topicRights, func(ctx context.Context, from identity.ID, seal []byte) ([]byte, error) {
+		if r := lie.Load(); r != nil {
+			return json.Marshal(r)
+		}
+		return c.serveRights(ctx, from, seal)
+	})
+	return func(met map[identity.ID]string) { lie.Store(&rights{Entitled: met}) }
 }

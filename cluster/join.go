@@ -197,6 +197,7 @@ func (c *Cluster) enterTeam(peer identity.ID, theirs, before teamList, isSame bo
 func (s *roster) forgetRefusals() {
 	for _, k := range s.known {
 		k.Problem, k.nextDial, k.tokenChanged = nil, time.Time{}, true
+		k.hasRivalToken = false
 	}
 }
 

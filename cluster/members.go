@@ -8,6 +8,7 @@ import (
 
 	"caucus"
 	"caucus/cluster/identity"
+	"caucus/cluster/ledger"
 	"caucus/cluster/session"
 )
 
@@ -71,6 +72,9 @@ type peerState struct {
 	sentMetadata bool      // the peer has sent its metadata directly during the current session
 	hasFalsePin  bool      // during the current session, the peer has named an administrator without proof
 	isApart      bool      // since its last session, the peer has shown a removal that does not count
+
+	provedToken   ledger.TokenID // of its last handshake with this node; see Cluster.rights
+	hasRivalToken bool           // see Cluster.Rivals
 }
 
 // isListed reports whether the peer counts as a member of the running team.
@@ -222,7 +226,7 @@ func (c *Cluster) NameOrID(id identity.ID) string {
 }
 
 // onSessionStart marks a peer as connected, and sends it this node's metadata.
-func (c *Cluster) onSessionStart(id identity.ID, name, program string) {
+func (c *Cluster) onSessionStart(id identity.ID, name, program string, token identity.Token) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	k := c.entry(id)
@@ -233,6 +237,8 @@ func (c *Cluster) onSessionStart(id identity.ID, name, program string) {
 	c.removed = slices.DeleteFunc(c.removed, func(other identity.ID) bool { return other == id }) // in case it was removed, then reinvited
 	k.met, k.tokenChanged, k.lastSeen, k.givenUp, c.announced = true, false, time.Now(), time.Time{}, true
 	k.isApart = false
+	k.hasRivalToken = false
+	k.provedToken = ledger.IDOf(token)
 	c.noteReunion(id)
 	k.nextDial = k.lastSeen.Add(2 * c.config.Pace) // give memberlist a moment to learn of the peer
 	if c.listsReceived == 0 {

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/cluster"
 	"caucus/tests/simulation"
 )
 
@@ -17,7 +18,7 @@ func testRemoveOneOfTwoWithTheSameName(t *simulation.T) {
 	ana.sees("ana ben")
 	ben.sees("ana ana")
 	for _, n := range []*node{ana, ben} {
-		_, _, err := n.Remove(t.Context(), "ana", false)
+		_, _, err := n.Remove(t.Context(), "ana", cluster.Keep{})
 		if err == nil || !strings.HasPrefix(err.Error(), `2 members are named "ana". Use the id of one: `) {
 			t.Fatal(err)
 		}
@@ -31,10 +32,10 @@ func testRemoveOneOfTwoWithTheSameName(t *simulation.T) {
 			}
 		}
 	}
-	if _, _, err := ben.Remove(t.Context(), "ben", false); err == nil || !strings.Contains(err.Error(), "caucus leave") {
+	if _, _, err := ben.Remove(t.Context(), "ben", cluster.Keep{}); err == nil || !strings.Contains(err.Error(), "caucus leave") {
 		t.Error(err)
 	}
-	if removed, _, err := ana.Remove(t.Context(), other.Self().ID.Short(), false); err != nil || removed.ID != other.Self().ID {
+	if removed, _, err := ana.Remove(t.Context(), other.Self().ID.Short(), cluster.Keep{}); err != nil || removed.ID != other.Self().ID {
 		t.Error(removed, err)
 	}
 }

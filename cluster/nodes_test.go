@@ -26,6 +26,7 @@ type node struct {
 	folder *state.Folder
 	server *http.Server
 	*cable
+	claimToHaveMet func(map[identity.ID]string)
 }
 
 // cable is a listener that can be cut.
@@ -115,7 +116,7 @@ func startAt(t testing.TB, address, root, name string, change ...func(*cluster.C
 		return fmt.Appendf(nil, "%s answers predict %s", name, body), nil
 	})
 	cable := &cable{Listener: listener}
-	n := &node{c, t, folder, &http.Server{Handler: c}, cable}
+	n := &node{c, t, folder, &http.Server{Handler: c}, cable, c.PrepareLies()}
 	go n.server.Serve(cable)
 	if err := c.Start(t.Context()); err != nil {
 		t.Fatal(err)
@@ -185,7 +186,7 @@ func (n *node) invite(others ...*node) {
 
 func (n *node) remove(name string) {
 	n.t.Helper()
-	if _, _, err := n.Remove(n.t.Context(), name, false); err != nil {
+	if _, _, err := n.Remove(n.t.Context(), name, cluster.Keep{}); err != nil {
 		n.t.Fatal(err)
 	}
 }

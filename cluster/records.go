@@ -31,7 +31,7 @@ func (c *Cluster) Audience() (members []identity.ID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for id, k := range c.known {
-		if !k.lastSeen.IsZero() {
+		if !k.lastSeen.IsZero() && !c.isBarred(id) {
 			members = append(members, id)
 		}
 	}

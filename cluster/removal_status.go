@@ -15,6 +15,7 @@ type history struct {
 	For        TeamTag           `json:"for"` // this node's token; under any other, Chain and Conflict are void
 	Chain      ledger.Chain      `json:"rotations,omitempty"`
 	Conflict   Conflict          `json:"conflict,omitzero"`
+	Disputes   disputes          `json:"disputes,omitempty"` // since 0.11.0
 	Departures ledger.Departures `json:"departures,omitempty"`
 	// Next is the chain's last token until secret.json has it, so that a crash cannot leave a chain without its token.
 	Next []byte `json:"next,omitempty"`
@@ -35,7 +36,7 @@ func (h history) of(token identity.Token) history {
 	if h.For == tagOf(token) || slices.Equal(h.Next, token[:]) {
 		return h
 	}
-	return history{For: tagOf(token), Departures: h.Departures}
+	return history{For: tagOf(token), Disputes: h.Disputes.settled(""), Departures: h.Departures}
 }
 
 // currentHistory returns the history for this node's token. The caller must hold c.mu.
@@ -50,6 +51,7 @@ type RemovalStatus struct {
 	IsLockedOut bool   // it is behind and not listed, so it needs the current link
 	Remover     string // name of the author of the last rotation
 	Conflict    Conflict
+	Disputes    []Dispute // the open ones
 }
 
 // RemovalStatus returns what the signed records say about this node.
@@ -60,7 +62,7 @@ func (c *Cluster) RemovalStatus() RemovalStatus {
 }
 
 func (c *Cluster) removalStatus() RemovalStatus {
-	if len(c.history.Chain) == 0 {
+	if len(c.history.Chain)+len(c.history.Disputes) == 0 {
 		return RemovalStatus{}
 	}
 	token, _ := c.config.Folder.Token()
@@ -72,6 +74,7 @@ func (c *Cluster) removalStatus() RemovalStatus {
 		IsLockedOut: isBehind && !head.Lists(c.self),
 		Remover:     authorName(head),
 		Conflict:    h.Conflict,
+		Disputes:    h.Disputes.open(),
 	}
 }
 
@@ -81,11 +84,19 @@ func authorName(r ledger.Rotation) string {
 
 // mayConnect reports whether a peer with this node's token may have a session. The caller must hold c.mu.
 func (c *Cluster) mayConnect(peer identity.ID) bool {
+	if c.isBarred(peer) {
+		return false
+	}
 	if s := c.removalStatus(); s.IsBehind {
 		return !s.IsLockedOut && c.history.Chain.Head().Lists(peer)
 	}
 	i := slices.IndexFunc(c.removals, c.isOwnRemoval)
 	return i < 0 || c.removals[i].By == peer // a remover that still has this token has not gone through with it
+}
+
+// isBarred reports whether an open Dispute is about a peer. The caller must hold c.mu.
+func (c *Cluster) isBarred(peer identity.ID) bool {
+	return len(c.history.Disputes) > 0 && c.currentHistory().Disputes.bars(peer)
 }
 
 // isApart reports whether a member has a token from a removal that this node has refused. The caller must hold c.mu.
@@ -145,6 +156,7 @@ func (c *Cluster) noteReunion(peer identity.ID) {
 	c.removals = slices.DeleteFunc(c.removals, func(r storedRemoval) bool {
 		return r.By == peer && r.Signed == nil && c.isOwnRemoval(r)
 	})
+	c.history.Disputes = c.history.Disputes.settled(peer)
 	if c.history.Conflict.By == peer {
 		c.history.Conflict = Conflict{}
 	}

@@ -20,10 +20,16 @@ var ErrNoMember = errors.New("there is no member")
 
 var errBehind = errors.New("this node lacks the team's current join link, so it cannot remove anybody")
 
+// Keep says which offline members a removal keeps. They get the new token when they return.
+type Keep struct {
+	Offline bool          // those of Keepable and MetByOthers
+	Shown   []identity.ID // if not nil, only these of MetByOthers, since a teammate can change its reply
+}
+
 // Remove takes a member out of the cluster. The online members get a new token, so the removed one cannot come back.
-// With keepOffline, the members of Keepable get it when they return. Remove returns the names of all that did not confirm.
+// Remove returns the names of all that did not confirm.
 func (c *Cluster) Remove(
-	ctx context.Context, nameOrID string, keepOffline bool,
+	ctx context.Context, nameOrID string, keep Keep,
 ) (removed Member, unconfirmed []string, err error) {
 	removed, err = c.find(nameOrID)
 	if err == nil {
@@ -35,8 +41,13 @@ func (c *Cluster) Remove(
 	if err != nil {
 		return removed, nil, err
 	}
+	kept := keptOffline{all: keep.Offline, tag: c.TeamTag()}
+	if keep.Offline {
+		isUnseen := func(m Member) bool { return keep.Shown != nil && !slices.Contains(keep.Shown, m.ID) }
+		kept.metByOthers = slices.DeleteFunc(c.metByOthers(ctx, removed.ID), isUnseen)
+	}
 	c.tellRemoved(ctx, removed.ID)
-	message, err := c.commitRemoval(removed, keepOffline)
+	message, err := c.commitRemoval(removed, kept)
 	if message == nil {
 		return removed, nil, err
 	}
@@ -47,8 +58,15 @@ func (c *Cluster) Remove(
 	return removed, unconfirmed, err
 }
 
+// keptOffline is a Keep after the teammates have replied.
+type keptOffline struct {
+	all         bool
+	metByOthers []Member
+	tag         TeamTag // of the token that they were asked about
+}
+
 // commitRemoval replaces this node's token, and returns the message for the others, even if saving fails.
-func (c *Cluster) commitRemoval(removed Member, keepOffline bool) (message []byte, err error) {
+func (c *Cluster) commitRemoval(removed Member, kept keptOffline) (message []byte, err error) {
 	c.tokenMu.Lock()
 	defer c.tokenMu.Unlock()
 	if c.RemovalStatus().IsBehind {
@@ -62,8 +80,9 @@ func (c *Cluster) commitRemoval(removed Member, keepOffline bool) (message []byt
 	removal := c.signRemoval(removed, token, number+1)
 	change := c.rotate(token, ledger.Terms{
 		Number:    removal.Number,
-		Stays:     c.staying(removed.ID, keepOffline),
+		Stays:     c.staying(removed.ID, kept),
 		Removed:   []identity.ID{removed.ID},
+		WasOut:    !c.rights().has(removed.ID),
 		Statement: removal.Signed,
 	})
 	change.removals = []storedRemoval{removal}
@@ -76,50 +95,21 @@ func (c *Cluster) commitRemoval(removed Member, keepOffline bool) (message []byt
 }
 
 // staying returns the keys that a removal lists, with their names.
-func (c *Cluster) staying(removed identity.ID, keepOffline bool) map[identity.ID]string {
+func (c *Cluster) staying(removed identity.ID, kept keptOffline) map[identity.ID]string {
 	online, offline := c.listable()
 	members := append([]Member{c.Self()}, online...)
-	if keepOffline {
+	if kept.all {
 		members = append(members, offline...)
+	}
+	if kept.tag == c.TeamTag() { // otherwise another removal may just have locked them out
+		members = append(members, kept.metByOthers...)
 	}
 	stays := map[identity.ID]string{}
 	for _, m := range members[:min(len(members), ledger.MaxListed)] {
-		stays[m.ID] = fmt.Sprintf("%.24s", m.Name) // so that the longest list fits a chain
+		stays[m.ID] = shortName(m.Name)
 	}
 	delete(stays, removed)
 	return stays
-}
-
-// Keepable returns the offline members that a removal can keep. Those that an earlier one has locked out stay out.
-func (c *Cluster) Keepable() []Member {
-	_, offline := c.listable()
-	return offline
-}
-
-// listable returns the other members that have the current token, or a right to it.
-func (c *Cluster) listable() (online, offline []Member) {
-	h := c.sharedHistory()
-	head := h.Chain.Head()
-	seen := map[identity.ID]bool{c.self: true}
-	members := c.others(func(m *Member, k *peerState, hasSession bool) bool {
-		isCurrent := hasSession || !k.tokenChanged || head.Lists(m.ID)
-		return isCurrent && !k.lastSeen.IsZero()
-	})
-	for _, m := range members {
-		seen[m.ID] = true
-		if m.Online && !m.Left {
-			online = append(online, m)
-		} else {
-			offline = append(offline, m)
-		}
-	}
-	for id, name := range head.Stays { // these may have been offline since before this node joined
-		if !seen[id] && !h.Departures.IsGone(id) {
-			offline = append(offline, Member{ID: id, Name: printable(name)})
-		}
-	}
-	slices.SortFunc(offline, byName)
-	return online, offline
 }
 
 // Retire makes all members forget one that is offline. The token stays, so that member can come back. It returns the

@@ -46,8 +46,10 @@ func (c *Cluster) changeToken(change tokenChange) error {
 	c.keepEntry(old)
 	// Append the new tag before setting the token. teamTags discards a list that lacks the current token's tag.
 	c.tags = withTags(c.teamTags(), change.tags, tagOf(change.token))
+	c.history = c.history.of(old)
 	if change.chain != nil {
-		c.history = history{For: tagOf(old), Chain: change.chain, Departures: c.history.Departures, Next: change.token[:]}
+		c.history.Chain = change.chain
+		c.history.Next = change.token[:]
 	}
 	c.mu.Unlock()
 	c.saveOrWarn() // after a crash, a token without its tag would seem to be another team's
@@ -57,9 +59,18 @@ func (c *Cluster) changeToken(change tokenChange) error {
 	} else {
 		c.sessions.Drop(change.removals[0].ID)
 	}
+	connected := c.sessions.Peers()
 	c.mu.Lock()
 	defer c.unlockAndSave()
-	c.history = history{For: tagOf(change.token), Chain: change.chain, Departures: c.history.Departures}
+	c.history.For = tagOf(change.token)
+	c.history.Chain = change.chain
+	c.history.Conflict = Conflict{}
+	c.history.Next = nil
+	for id := range connected {
+		if k := c.known[id]; k != nil && change.chain == nil { // such a removal sends the token to all who are online
+			k.provedToken = ledger.IDOf(change.token)
+		}
+	}
 	c.applyChain(change.chain, change.removals)
 	c.forgetRefusals()
 	return err

@@ -26,7 +26,7 @@ func (n *Node) addAdmin(reply *api.Members) {
 		reply.Admin = &api.Admin{ID: string(admin.ID), Name: admin.Name}
 	}
 	reply.RemovedBy = n.cluster.RemovedBy()
-	reply.AdminNotes = append(n.adminNotes(admin), conflictNotes(n.cluster.RemovalStatus().Conflict)...)
+	reply.AdminNotes = append(n.adminNotes(admin), n.conflictNotes()...)
 	for _, m := range n.cluster.Keepable() {
 		reply.Keepable = append(reply.Keepable, api.MemberKey{ID: string(m.ID), Name: m.Name})
 	}
@@ -48,18 +48,40 @@ func removalEvent(r cluster.Removal) api.Event {
 }
 
 // conflictNotes reports concurrent removals that could not be merged.
-func conflictNotes(c cluster.Conflict) []string {
-	switch {
-	case c.By == "":
-		return nil
-	case c.IsSplit:
-		const text = "the team has split: %s and a member on this side have locked each other out. " +
-			"To reunite it, one side joins by the other's link"
-		return []string{fmt.Sprintf(text, c.ByName)}
+func (n *Node) conflictNotes() (notes []string) {
+	if c := n.cluster.RemovalStatus().Conflict; c.By != "" && !c.IsSplit {
+		const text = "a removal by %s is undone, since that member had been locked out itself. " +
+			"Check the members, and repeat the removal if needed"
+		notes = append(notes, fmt.Sprintf(text, c.ByName))
 	}
-	const text = "a removal by %s is undone, since that member had been locked out itself. " +
-		"Check the members, and repeat the removal if needed"
-	return []string{fmt.Sprintf(text, c.ByName)}
+	if split := n.splitNote(); split != "" {
+		notes = append(notes, split)
+	}
+	return notes
+}
+
+// splitNote says how the team has split, or returns "".
+func (n *Node) splitNote() string {
+	const remedy = "To reunite it, one side joins by the other's link"
+	status := n.cluster.RemovalStatus()
+	rivals := n.cluster.Rivals()
+	switch {
+	case len(status.Disputes) > 0:
+		var barred []string
+		for _, d := range status.Disputes {
+			barred = append(barred, d.Theirs.Name)
+		}
+		const text = "the team has split: %s removed %s, and %s removed %s. " +
+			"This node sends nothing to %s until you join by the link of one side"
+		d := status.Disputes[0]
+		return fmt.Sprintf(text, d.Theirs.ByName, d.Theirs.Name, d.Ours.ByName, d.Ours.Name, phrase.First(barred, 3))
+	case status.Conflict.IsSplit:
+		const text = "the team has split: %s and a member on this side have locked each other out. %s"
+		return fmt.Sprintf(text, status.Conflict.ByName, remedy)
+	case rivals != nil:
+		return fmt.Sprintf("the team has split: %s followed a different removal. %s", phrase.First(rivals, 3), remedy)
+	}
+	return ""
 }
 
 // adminNotes warns of members that may not follow this node when somebody is removed.
@@ -87,7 +109,7 @@ func (n *Node) adminNotes(admin cluster.Admin) (notes []string) {
 			dropouts = append(dropouts, m.Name)
 		}
 	}
-	if dropouts != nil && n.JoinProblem() == nil && !n.cluster.RemovalStatus().Conflict.IsSplit {
+	if dropouts != nil && n.JoinProblem() == nil && n.splitNote() == "" {
 		link := "This node's link"
 		if admin.ID != "" && !admin.IsPresent { // she may have replaced this node's link, too
 			link = "The link of " + admin.Name

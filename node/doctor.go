@@ -42,6 +42,9 @@ func (n *Node) doctor() []api.Finding {
 			}
 		}
 	}
+	if split := n.splitNote(); split != "" {
+		found = append(found, api.Finding{Question: amIIn, What: split})
+	}
 	return append(found, n.checkModel(ctx)...)
 }
 

@@ -75,14 +75,19 @@ func (c Chain) Mentions(id identity.ID) bool {
 	return c.Removes(id) || slices.ContainsFunc(c, func(r Rotation) bool { return r.Lists(id) })
 }
 
-// VisibleTo returns what a present or former member may see, given the number of its token. For a former member, that
-// ends with the rotation that has locked it out.
-func (c Chain) VisibleTo(id identity.ID, number uint64) Chain {
-	i := slices.IndexFunc(c, func(r Rotation) bool { return r.Number > number && !r.Lists(id) })
-	if i < 0 || c.Head().Lists(id) {
-		return c
+// VisibleTo returns what a present or former member may see. For a former member, that ends with the rotation that has
+// replaced the last token that it is known to have had. proved is one that it has proved in a handshake, or "".
+func (c Chain) VisibleTo(id identity.ID, proved TokenID) Chain {
+	for i, r := range slices.Backward(c) {
+		isRemovedMember := slices.Contains(r.Removed, id) && !r.WasOut && len(r.Covers) == 0
+		switch {
+		case r.Lists(id), r.Token == proved:
+			return c[:min(i+2, len(c))]
+		case isRemovedMember, r.Replaces == proved, r.Number == 1: // no token is older than the team's first
+			return c[:i+1]
+		}
 	}
-	return c[:i+1]
+	return nil
 }
 
 // keeps reports whether all rotations list a key.

@@ -92,11 +92,38 @@ func TestCompare(t *testing.T) {
 			t.Error(got)
 		}
 	})
-	t.Run("a removed key sees nothing after its removal", func(t *testing.T) {
-		if got := withoutC.remove("a", "d", "abe").chain.VisibleTo(keyOf("c").ID(), 0); len(got) != 1 {
-			t.Errorf("it sees %d rotations", len(got))
-		}
-	})
+}
+
+func TestAFormerMemberSeesNothingAfterItsLockout(t *testing.T) {
+	first := branch{}.remove("a", "c", "abde")
+	third := first.remove("a", "d", "ab").remove("a", "f", "ab")
+	all := third.rotate("a", Terms{
+		Number:  4,
+		Stays:   third.chain.Head().Stays,
+		Removed: []identity.ID{keyOf("e").ID()},
+		WasOut:  true,
+	}).chain
+	for name, c := range map[string]struct {
+		chain  Chain
+		key    string
+		proved TokenID
+		want   int
+	}{
+		"a listed member":                       {all, "b", "", 4},
+		"removed by name":                       {all, "c", "", 1},
+		"omitted, and later removed by name":    {all, "e", "", 2},
+		"joined late, and removed by name":      {all, "f", "", 3},
+		"joined late, and omitted":              {all, "g", IDOf(first.token), 2},
+		"invited again, and then omitted":       {all, "c", IDOf(third.token), 4},
+		"known only from a teammate":            {all, "g", "", 1},
+		"locked out before the chain has begun": {all[1:], "g", IDOf(identity.Token{}), 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if got := c.chain.VisibleTo(keyOf(c.key).ID(), c.proved); len(got) != c.want {
+				t.Errorf("it sees %d rotations, want %d", len(got), c.want)
+			}
+		})
+	}
 }
 
 func TestARotationNeedsTheTokenThatItReplaces(t *testing.T) {

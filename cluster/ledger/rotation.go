@@ -31,6 +31,8 @@ type Terms struct {
 	Number   uint64                 `json:"number"`
 	Stays    map[identity.ID]string `json:"stays"` // with their names
 	Removed  []identity.ID          `json:"removed"`
+	// WasOut says that the removed key had no right to the replaced token. Since 0.11.0.
+	WasOut bool `json:"was_out,omitempty"`
 	// Covers is set in a merge of concurrent removals, and has the tokens that those have made.
 	Covers []TokenID `json:"covers,omitempty"`
 

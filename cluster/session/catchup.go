@@ -21,9 +21,11 @@ type Membership interface {
 	// Admits reports whether a peer with this node's token may have a session.
 	Admits(peer identity.ID) bool
 	// Offer returns the message for a peer with another token. Anybody can be that peer.
-	Offer(peer identity.ID, tokenNumber uint64) []byte
+	Offer(peer identity.ID) []byte
 	// Receive takes such a message, and reports whether both nodes have the same token now.
-	Receive(peer identity.ID, offer []byte) bool
+	Receive(peer identity.ID, tokenNumber uint64, offer []byte) bool
+	// Mismatch is called instead for a dialled member with which no offers are exchanged.
+	Mismatch(peer identity.ID, tokenNumber uint64)
 }
 
 const maxOfferBytes = 192 << 10
@@ -74,7 +76,7 @@ func numberOf(c *x509.Certificate) uint64 {
 // catchUp exchanges offers. It returns errCaughtUp if another handshake would succeed, and otherwise s.mismatch.
 func (m *Manager) catchUp(conn net.Conn, s *session) error {
 	send := func() {
-		offer := m.config.Membership.Offer(s.peer, s.number)
+		offer := m.config.Membership.Offer(s.peer)
 		length := binary.BigEndian.AppendUint32(nil, uint32(len(offer)))
 		_, _ = conn.Write(append(length, offer...)) // the next dial tries again
 	}
@@ -89,7 +91,7 @@ func (m *Manager) catchUp(conn net.Conn, s *session) error {
 	if err != nil {
 		return s.mismatch
 	}
-	agrees := m.config.Membership.Receive(s.peer, offer)
+	agrees := m.config.Membership.Receive(s.peer, s.number, offer)
 	if !s.dialled {
 		send()
 	}

@@ -231,6 +231,9 @@ func (m *Manager) verify(s *session, theirs *x509.Certificate) error {
 		return errNotAdmitted
 	}
 	if s.mismatch != nil && !m.canCatchUp(s, peer, theirs) {
+		if s.dialled && peer == s.peer && m.config.Membership != nil {
+			m.config.Membership.Mismatch(peer, numberOf(theirs))
+		}
 		return s.mismatch
 	}
 	s.peer = peer

@@ -57,7 +57,7 @@ type Config struct {
 	Dial func(ctx context.Context, url string) (net.Conn, error)
 	// Met is called when a session begins, before anything comes in on it. It must not call
 	// the Manager. program is the version of the other side's program.
-	Met func(id identity.ID, name, program string)
+	Met func(id identity.ID, name, program string, token identity.Token)
 	// Lost is called when there is no session with a node any more.
 	Lost func(identity.ID)
 	// Stream is called with each stream that a peer opens with Manager.Open.
@@ -248,7 +248,7 @@ func (m *Manager) add(s *session) error {
 	for _, worse := range all[1:] {
 		time.AfterFunc(5*time.Second, func() { worse.Close() })
 	}
-	m.config.Met(s.peer, s.name, s.program)
+	m.config.Met(s.peer, s.name, s.program, s.token)
 	m.running.Go(func() { m.serve(s) })
 	return nil
 }

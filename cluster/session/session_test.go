@@ -54,7 +54,7 @@ func startManager(t *simulation.T, p *simulation.Process, token identity.Token) 
 		t.Fatal(err)
 	}
 	m := session.New(session.Config{
-		Folder: folder, Met: func(identity.ID, string, string) {}, Lost: func(identity.ID) {},
+		Folder: folder, Met: func(identity.ID, string, string, identity.Token) {}, Lost: func(identity.ID) {},
 		Dial: func(ctx context.Context, url string) (net.Conn, error) { return p.Dial(ctx, &net.Dialer{}, url) },
 	})
 	t.Cleanup(m.Close)

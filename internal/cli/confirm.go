@@ -19,7 +19,7 @@ func confirmRemoval(ctx context.Context, c *api.Client, nameOrID string, options
 	if !canPrompt() {
 		return nil
 	}
-	team, err := c.Members(ctx)
+	team, err := c.MembersBeforeRemoving(ctx, nameOrID)
 	if err != nil {
 		return err
 	}
@@ -33,11 +33,16 @@ func confirmRemoval(ctx context.Context, c *api.Client, nameOrID string, options
 	}
 	defer exitOnInterrupt(ctx)()
 	input := bufio.NewReader(os.Stdin)
+	options.Shown = append([]api.MemberKey{}, team.Keepable...)
+	offline := clean(strings.Join(offlineKeys(team, nameOrID), ", "))
+	if offline != "" && options.KeepOffline {
+		fmt.Fprintf(os.Stderr, "These offline members stay: %s\n", offline)
+	}
 	if !agrees(input, "Remove "+clean(nameOrID)+"? It can come back only with a new join link.") {
 		return errors.New("nobody was removed")
 	}
-	if offline := offlineKeys(team, nameOrID); offline != nil && !options.KeepOffline {
-		fmt.Fprintf(os.Stderr, "These members are offline: %s\n", clean(strings.Join(offline, ", ")))
+	if offline != "" && !options.KeepOffline {
+		fmt.Fprintf(os.Stderr, "These members are offline: %s\n", offline)
 		options.KeepOffline = agrees(input, "Let them return without the new link? Agree only if you know them all.")
 	}
 	return nil

@@ -137,6 +137,11 @@ func (c *Client) Remove(ctx context.Context, nameOrID string) (Removed, error) {
 	return call[Removed](ctx, c, http.MethodPost, "/members/"+url.PathEscape(nameOrID)+"/remove", nil)
 }
 
+// MembersBeforeRemoving is Members, but its Keepable also has the members that only teammates have met.
+func (c *Client) MembersBeforeRemoving(ctx context.Context, nameOrID string) (Members, error) {
+	return call[Members](ctx, c, http.MethodGet, "/members?removing="+url.QueryEscape(nameOrID), nil)
+}
+
 // RemoveWith is Remove with options.
 func (c *Client) RemoveWith(ctx context.Context, nameOrID string, o RemoveOptions) (Removed, error) {
 	return call[Removed](ctx, c, http.MethodPost, "/members/"+url.PathEscape(nameOrID)+"/remove", o)

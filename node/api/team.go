@@ -56,6 +56,8 @@ type MemberKey struct {
 // RemoveOptions is the optional body of POST /members/{name}/remove.
 type RemoveOptions struct {
 	KeepOffline bool `json:"keep_offline,omitempty" description:"offline members get the new token when they return (since 0.10.0)"`
+
+	Shown []MemberKey `json:"shown,omitzero" description:"the list keepable that the user has agreed to; teammates can then add nobody to it (since 0.11.0)"`
 }
 
 // Admin is a team's administrator, as a node has pinned it.

@@ -99,7 +99,7 @@ func (s *Server) addCoreRoutes() {
 		"Readiness check: the node has joined its team, and can predict.")
 	s.Route("GET /gossip", AlwaysOpen, Wrap(s.Team.Cluster)) // the handshake checks the team's token
 
-	s.Route("GET /members", Owner, s.members).Doc(TagTeam, nil, api.Members{},
+	s.Route("GET /members", Owner, s.members).Query(membersQuery{}).Doc(TagTeam, nil, api.Members{},
 		"List the members of the team.")
 	s.Route("GET /compare", Owner, s.compare).Doc(TagTeam, nil, api.Comparison{},
 		"Compare the members' tables, and list likely mismatches.")

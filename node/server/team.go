@@ -13,6 +13,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"caucus/cluster"
+	"caucus/cluster/identity"
 	"caucus/internal/advice"
 	"caucus/node/api"
 	"caucus/node/consensus/history"
@@ -20,11 +21,32 @@ import (
 	"caucus/node/team"
 )
 
+type membersQuery struct {
+	Removing string `query:"removing" description:"a member about to be removed: keepable then also has those that only teammates have met"`
+}
+
 func (s *Server) members(c *gin.Context) (any, error) {
 	if s.Team.Cluster.Joining().IsPending {
 		s.Team.Cluster.RedialOnRequest() // the user may be checking whether the join has worked
 	}
-	return s.Members(c.Request.Context()), nil
+	reply := s.Members(c.Request.Context())
+	if name := c.Query("removing"); name != "" {
+		for _, m := range s.Team.Cluster.MetByOthers(c.Request.Context(), name) {
+			reply.Keepable = append(reply.Keepable, api.MemberKey{ID: string(m.ID), Name: m.Name})
+		}
+	}
+	return reply, nil
+}
+
+func keepOf(options api.RemoveOptions) cluster.Keep {
+	keep := cluster.Keep{Offline: options.KeepOffline}
+	if options.Shown != nil {
+		keep.Shown = []identity.ID{}
+	}
+	for _, m := range options.Shown {
+		keep.Shown = append(keep.Shown, identity.ID(m.ID))
+	}
+	return keep
 }
 
 func (s *Server) remove(c *gin.Context) (any, error) {
@@ -36,7 +58,7 @@ func (s *Server) remove(c *gin.Context) (any, error) {
 			return nil, fmt.Errorf("%s votes from a model file. %w", m.Name, advice.RemoveModelFile)
 		}
 	}
-	removed, unconfirmed, err := s.Team.Cluster.Remove(c.Request.Context(), c.Param("name"), options.KeepOffline)
+	removed, unconfirmed, err := s.Team.Cluster.Remove(c.Request.Context(), c.Param("name"), keepOf(options))
 	if _, isDisk := errors.AsType[syscall.Errno](err); isDisk {
 		const text = "%s is removed, but a restart would undo that on this node until its disk has space: %w"
 		return nil, diskProblem(fmt.Errorf(text, removed.Name, err))
@@ -53,7 +75,7 @@ func (s *Server) remove(c *gin.Context) (any, error) {
 	s.Team.Refresh()
 	reply := api.Removed{Name: removed.Name, Unconfirmed: unconfirmed, Invitation: s.Members(c.Request.Context()).Invitation}
 	if options.KeepOffline {
-		s.addKept(&reply)
+		s.addKept(&reply, removed.ID, options.Shown)
 	}
 	for _, m := range s.Team.CurrentView().Members {
 		if m.IsMailed() && (m.ID == removed.ID || before.Member(m.ID) == nil) {
@@ -63,10 +85,18 @@ func (s *Server) remove(c *gin.Context) (any, error) {
 	return reply, nil
 }
 
-// addKept lists the offline members that a removal has kept. They need no link, so they are not unconfirmed.
-func (s *Server) addKept(reply *api.Removed) {
+// addKept lists the offline members that a removal has kept. They need no link, so they are not unconfirmed. One that
+// the user was shown does need it if no teammate has named it again.
+func (s *Server) addKept(reply *api.Removed, removed identity.ID, shown []api.MemberKey) {
+	isKept := map[identity.ID]bool{}
 	for _, m := range s.Team.Cluster.Keepable() {
 		reply.Kept = append(reply.Kept, m.Name)
+		isKept[m.ID] = true
+	}
+	for _, m := range shown {
+		if id := identity.ID(m.ID); id != removed && !isKept[id] && !s.Team.Cluster.IsKnownMember(id) {
+			reply.Unconfirmed = append(reply.Unconfirmed, m.Name)
+		}
 	}
 	reply.Unconfirmed = slices.DeleteFunc(reply.Unconfirmed, func(name string) bool { return slices.Contains(reply.Kept, name) })
 }

@@ -3,6 +3,8 @@
 package e2e
 
 import (
+	"slices"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -88,4 +90,43 @@ func TestARemovalByAnEarlierReleaseStaysInForce(t *testing.T) {
 	old.removeKeeping(t, "cy") // it ignores the option
 	ana.restart("--name", "ana", "--join", cy.invite)
 	answer(t, "ok 2/2", ana, old)
+}
+
+// The earlier release cannot merge two removals, so the team splits.
+func TestConcurrentRemovalByAnEarlierReleaseIsReportedAsASplit(t *testing.T) {
+	t.Parallel()
+	ana := newMachine(t).serve("--name", "ana")
+	old := newMachine(t).serveRelease("0.9.0", "--name", "old", "--join", ana.invite)
+	bo := newMachine(t).serve("--name", "bo", "--join", ana.invite)
+	cy := newMachine(t).serve("--name", "cy", "--join", ana.invite)
+	di := newMachine(t).serve("--name", "di", "--join", ana.invite)
+	answer(t, "ok 5/5", ana, old, bo, cy, di)
+	for _, n := range []*node{old, bo, cy, di} {
+		n.stop(syscall.SIGINT)
+	}
+	ana.removeKeeping(t, "cy")
+	ana.stop(syscall.SIGINT)
+	old.restart("--name", "old")
+	bo.restart("--name", "bo")
+	awaitVotes(t, 2, old, bo)
+	if _, err := old.Remove(t.Context(), "di"); err != nil {
+		t.Fatal(err)
+	}
+	ana.restart("--name", "ana")
+	for n, otherSide := range map[*node]string{ana: "bo, old", bo: "ana"} {
+		waitFor(t, "doctor reports the split from "+otherSide, func() bool {
+			findings, _ := n.Doctor(t.Context())
+			return slices.ContainsFunc(findings, func(f api.Finding) bool {
+				return !f.OK && strings.HasPrefix(f.What, "the team has split: "+otherSide)
+			})
+		})
+	}
+	team, _ := old.Members(t.Context())
+	ana.restart("--name", "ana", "--join", team.JoinLink)
+	awaitVotes(t, 3, ana, old, bo)
+	for _, n := range []*node{ana, bo} {
+		if team, _ := n.Members(t.Context()); team.AdminNotes != nil {
+			t.Errorf("after the reunion: %q", team.AdminNotes)
+		}
+	}
 }

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"sync"
 
+	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
 	"caucus/ml"
@@ -278,6 +279,17 @@ func (c *Store) All() map[identity.ID]*team.LentModel {
 		}
 	}
 	return all
+}
+
+// signedTags returns the team tag in each owner's newest manifest.
+func (c *Store) signedTags() map[identity.ID]cluster.TeamTag {
+	tags := map[identity.ID]cluster.TeamTag{}
+	for id, l := range c.snapshot() {
+		if l.newest != nil {
+			tags[id] = l.newest.Team
+		}
+	}
+	return tags
 }
 
 // Prune deletes the copies for which isLent is false. It keeps withdrawals: without them, this node would accept an old copy

@@ -22,6 +22,9 @@
 //  7. Each recent round reaches its connected audience, and nobody else (rounds_test.go).
 //  8. Within six minutes of a healing, all who want a team and have its token are in it. A node that has left dials
 //     nobody, a token file undoes no removal, and only a pinned administrator's removals count (membership_test.go).
+//  9. No locked-out key obtains a token without the current link, even as a lender or under a second name. No kept
+//     member is locked out, even if the remover has never met it. A node that has seen a removal sends the removed
+//     member no row (removals_test.go, rights_test.go).
 //
 // steps_test.go lists the steps, and generate_test.go makes a scenario from a seed. "go test" plays a few seeds, and the
 // scenarios of found_test.go. "make simulate" plays new seeds for ten minutes. It shrinks a failing scenario to the fewest steps

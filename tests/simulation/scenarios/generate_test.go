@@ -29,6 +29,10 @@ var themes = []theme{
 func generate(seed uint64) string {
 	w := &writer{Rand: rand.New(rand.NewPCG(seed, 0))}
 	w.people, w.inClass = []string{"ana", "bo", "cy", "di", "ed", "flo"}[:3+w.IntN(2)*w.IntN(4)], w.chance(0.35)
+	if seed%6 == 4 {
+		w.generateRights()
+		return w.text.String()
+	}
 	if seed%6 == 2 {
 		w.generateRemovals()
 		return w.text.String()

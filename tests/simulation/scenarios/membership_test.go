@@ -242,6 +242,7 @@ func (s *scenario) heal(*person, []string) {
 		}
 	}
 	s.checkListedAreTogether()
+	s.checkRemovedGetNoRows()
 }
 
 // isLockedOut reports whether a removal has omitted p, and its node says so. Its token then opens no session.

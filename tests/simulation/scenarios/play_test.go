@@ -56,6 +56,7 @@ type scenario struct {
 	sharedFolder string             // has their token file
 	firstToken   string             // of that file
 	removals     []removal
+	isRacing     bool // two removals are under way, so neither reply need show its own list
 }
 
 // A person has a laptop, some files, and beliefs about the node: these are the model.
@@ -94,6 +95,7 @@ type person struct {
 
 	membership membership
 	linkHistory
+	tokenHistory
 }
 
 // play plays a scenario, and fails the test at the first rule that is broken. It ends each scenario with a calm minute.
@@ -120,6 +122,7 @@ func play(t *testing.T, text string) {
 				}
 				s.noteAbsence(p)
 				s.noteMembership(p)
+				s.noteTokens(p)
 				s.checkRemovalsHold(p)
 				s.checkSent(p, p.settings)
 				s.checkNoCopyIsBack(p)

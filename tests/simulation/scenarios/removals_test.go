@@ -43,6 +43,7 @@ func (s *scenario) removeMember(p, victim *person, keepOffline bool) ([]removal,
 		return nil, err
 	}
 	r := removal{by: p, victim: victim, replaced: p.storedToken(), time: time.Now()}
+	met := s.metByTeammates(p, victim, before)
 	reply, err := p.API().RemoveWith(s.t.Context(), victim.Name, api.RemoveOptions{KeepOffline: keepOffline})
 	r.token = p.storedToken()
 	if r.token == r.replaced {
@@ -55,7 +56,14 @@ func (s *scenario) removeMember(p, victim *person, keepOffline bool) ([]removal,
 		wasUnknown := func(name string) bool { return !knows(before, s.person(name)) }
 		r.listed = append(r.listed, slices.DeleteFunc(online(after), wasUnknown)...)
 	}
-	r.listed = slices.DeleteFunc(r.listed, func(name string) bool { return name == victim.Name })
+	r.listed = slices.DeleteFunc(r.listed, func(name string) bool {
+		return name == victim.Name || !s.hasRightTo(s.person(name), r.replaced)
+	})
+	for _, other := range met {
+		if keepOffline && !r.isVoid && !s.isRacing && !slices.Contains(r.listed, other.Name) {
+			s.broken("a removal locks out a member that it should keep", "%s omits %s", p.Name, other.Name)
+		}
+	}
 	return []removal{r}, err
 }
 
@@ -63,12 +71,14 @@ func (s *scenario) removeMember(p, victim *person, keepOffline bool) ([]removal,
 func (s *scenario) race(p *person, words []string) {
 	var made [2][]removal
 	var removing sync.WaitGroup
+	s.isRacing = true
 	for i, remover := range []*person{p, s.person(words[0])} {
 		if victim := s.person(words[i+1]); remover.Runs() {
 			removing.Go(func() { made[i], _ = s.removeMember(remover, victim, true) })
 		}
 	}
 	removing.Wait()
+	s.isRacing = false
 	s.removals = slices.Concat(s.removals, made[0], made[1])
 	time.Sleep(10 * time.Second)
 }

@@ -63,6 +63,8 @@ var verbs = map[string]func(s *scenario, p *person, words []string){
 	"expels":       whileRunning((*scenario).expel), // ana expels bo [anyway|keeping]
 	"races":        (*scenario).race,
 	"repeats":      (*scenario).repeat,
+	"lends":        (*scenario).lend,
+	"poses-as":     (*scenario).poseAs, // flo poses-as cy bo: a second name of cy, which joins bo
 	"heal":         (*scenario).heal,
 
 	// The network. A calm repairs single cuts. Islands and delays stay.
@@ -82,6 +84,7 @@ var grammar = regexp.MustCompile(strings.NewReplacer(
 ).Replace(`^(all (calm|heal|writes-token|wait TIME|have( labels| numbers)?( ids)?( three-classes)?)|PERSON (
 	is-at-home|tunnels|sets|renames|tightens|rotates|stops|is-killed|fills-disk|frees-disk|leaves|exports( table)?|(has|ranks)( PERSON)*|asks( here)?|(crashes-at|moves-to) \d+|
 	deploys|scales-down|writes-token|founds|resumes|quits|follows PERSON|expels PERSON( anyway| keeping)?|repeats|races PERSON PERSON PERSON|
+	lends|poses-as PERSON PERSON|
 	labels (\d+|undo|clear)|edits (sort|shuffle|delete|add|answers|ages|unit|case|swap|undo)|(removes|cuts|mutes|weighs) PERSON|lags PERSON TIME|
 	(types|clicks)( yes| ignore=(age|none)| data=(own|other|shared)| test=(a|b|c|none)| labels-from=(me|members)| join=(nowhere|PERSON)|
 	 answers=(asked|none)| id=(id|none)| with=(none|PERSON)|

@@ -5,7 +5,7 @@ import { byId, el, sentence } from "./dom.js";
 /**
  * These types are those of node/api/team.go.
  * @typedef {{id: string, name: string}} MemberKey
- * @typedef {{keep_offline: boolean}} RemoveOptions
+ * @typedef {{keep_offline: boolean, shown: MemberKey[]}} RemoveOptions
  * @typedef {{name: string, unconfirmed?: string[], kept?: string[], note?: string}} Removed
  */
 
@@ -34,7 +34,7 @@ function confirmRemoval(member, offline) {
   return new Promise((resolve) => {
     dialog.onclose = () => {
       dialog.remove();
-      resolve(dialog.returnValue === "yes" ? { keep_offline: keep.checked } : null);
+      resolve(dialog.returnValue === "yes" ? { keep_offline: keep.checked, shown: offline } : null);
     };
   });
 }
@@ -53,7 +53,7 @@ export async function remove(member) {
   let text;
   try {
     /** @type {{keepable?: MemberKey[]}} */
-    const { keepable = [] } = await call("/members");
+    const { keepable = [] } = await call(`/members?removing=${encodeURIComponent(member.id)}`);
     const options = await confirmRemoval(member, keepable.filter(({ id }) => id !== member.id));
     if (!options) return;
     text = describeRemoval(await call(`/members/${encodeURIComponent(member.id)}/remove`, options));

@@ -1,0 +1,172 @@
+//go:build full
+
+package cluster_test
+
+import (
+	"encoding/json"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"caucus/cluster"
+	"caucus/cluster/identity"
+	"caucus/tests/simulation"
+)
+
+func namesOf(members []cluster.Member) string {
+	var names []string
+	for _, m := range members {
+		names = append(names, m.Name)
+	}
+	return strings.Join(names, " ")
+}
+
+func (r roster) id(name string) identity.ID { return r.nodes[name].Self().ID }
+
+func (r roster) expectKeepable(at, want string) {
+	r.t.Helper()
+	if got := namesOf(r.nodes[at].Keepable()); got != want {
+		r.t.Errorf("%s can keep %q, want %q", at, got, want)
+	}
+}
+
+func (r roster) expectMetByOthers(at, removed, want string) {
+	r.t.Helper()
+	if got := namesOf(r.nodes[at].MetByOthers(r.t.Context(), removed)); got != want {
+		r.t.Errorf("%s is told of %.200q, want %q", at, got, want)
+	}
+}
+
+// addUnseen lets a member join through bo and stop, while all others sleep. Nobody's memberlist remembers it.
+func (r roster) addUnseen(name string) {
+	r.sleep("ana cy di eve")
+	r.nodes[name] = start(r.t, r.root, name)
+	r.nodes[name].join(r.nodes["bo"])
+	r.sleep(name + " bo")
+	r.wake("ana bo cy di eve")
+}
+
+func madeUpMembers(n int) map[identity.ID]string {
+	members := map[identity.ID]string{}
+	for range n {
+		members[identity.Generate().ID()] = "x"
+	}
+	return members
+}
+
+func TestWhomARemovalKeeps(t *testing.T) {
+	for name, test := range map[string]func(roster){
+		"an unsigned offer counts until the first removal": func(r roster) {
+			ana := r.nodes["ana"]
+			ana.Introduce(identity.Generate().ID(), "early", ana.TeamTag())
+			r.expectKeepable("ana", "early")
+			ana.remove("cy")
+			ana.Introduce(identity.Generate().ID(), "late", ana.TeamTag())
+			r.expectKeepable("ana", "")
+			r.expectMetByOthers("bo", "di", "")
+		},
+		"an unsigned offer does not cancel a teammate's meeting": func(r roster) {
+			r.removeKeeping("ana", "cy")
+			r.addUnseen("flo")
+			r.nodes["ana"].Introduce(r.id("flo"), "flo", r.nodes["ana"].TeamTag())
+			r.expectMetByOthers("ana", "di", "flo")
+		},
+		"a member that has left is not kept": func(r roster) {
+			r.addUnseen("flo")
+			r.sleep("ana bo")
+			r.wake("flo")
+			r.nodes["flo"].join(r.nodes["cy"])
+			_ = r.nodes["flo"].Leave()
+			r.wake("ana")
+			r.nodes["bo"] = startAt(r.t, r.nodes["bo"].address(), r.root, "bo")
+			r.nodes["bo"].claimToHaveMet(map[identity.ID]string{r.id("flo"): "flo"})
+			time.Sleep(15 * time.Second)
+			r.expectMetByOthers("ana", "di", "")
+		},
+		"a liar brings back no key that the remover or a teammate knows as locked out": func(r roster) {
+			r.sleep("bo")
+			r.nodes["ana"].remove("cy")
+			r.add("flo")
+			r.nodes["eve"].claimToHaveMet(map[identity.ID]string{r.id("bo"): "new", r.id("cy"): "newer", "no id": "x"})
+			r.expectMetByOthers("ana", "di", "")
+			r.removeKeeping("flo", "di")
+			r.wake("bo")
+			r.expectTeam("ana eve flo")
+		},
+		"a liar cannot fill the list, or crowd out an honest reply": func(r roster) {
+			r.addUnseen("flo")
+			for _, count := range []int{252, 10_000} {
+				r.nodes["eve"].claimToHaveMet(madeUpMembers(count))
+				r.expectMetByOthers("ana", "di", "flo")
+			}
+		},
+		"a liar adds nobody after the user has seen the list": func(r roster) {
+			r.addUnseen("flo")
+			r.nodes["eve"].claimToHaveMet(madeUpMembers(1))
+			keep := cluster.Keep{Offline: true, Shown: []identity.ID{r.id("flo")}}
+			if _, _, err := r.nodes["ana"].Remove(r.t.Context(), "di", keep); err != nil {
+				r.t.Fatal(err)
+			}
+			r.expectKeepable("ana", "flo")
+		},
+		"the contacts of release 0.10.0 keep their right": func(r roster) {
+			r.removeKeeping("ana", "cy")
+			r.add("flo")
+			r.sleep("flo ana")
+			path := r.nodes["ana"].folder.Path("members.json")
+			text, _ := os.ReadFile(path)
+			var contacts []map[string]any
+			if err := json.Unmarshal(text, &contacts); err != nil {
+				r.t.Fatal(err)
+			}
+			for _, contact := range contacts {
+				delete(contact, "proved")
+			}
+			text, _ = json.Marshal(contacts)
+			if err := os.WriteFile(path, text, 0o600); err != nil {
+				r.t.Fatal(err)
+			}
+			r.wake("ana")
+			r.expectKeepable("ana", "flo")
+		},
+	} {
+		simulation.RunCase(t, name, func(t *simulation.T) { test(newRoster(t, "bo cy di eve")) })
+	}
+}
+
+func TestARemovedMemberCannotSeparateTheOthers(t *testing.T) {
+	for _, forger := range []string{"cy", "new"} {
+		simulation.RunCase(t, "as "+forger, func(t *simulation.T) {
+			r := newRoster(t, "bo cy di")
+			r.sleep("cy")
+			r.removeKeeping("ana", "cy")
+			r.sleep("ana bo di")
+			r.wake("cy")
+			if forger == "new" {
+				r.nodes["new"] = start(t, r.root, "new")
+				r.nodes["new"].join(r.nodes["cy"])
+				r.nodes["new"].Introduce(r.id("bo"), "bo", r.nodes["new"].TeamTag())
+			}
+			r.nodes[forger].remove("bo")
+			r.wake("ana bo di")
+			r.expectTeam("ana bo di")
+			if status := r.nodes["di"].RemovalStatus(); len(status.Disputes) > 0 || !status.Conflict.IsSplit {
+				t.Errorf("di has %+v", status)
+			}
+		})
+	}
+}
+
+func TestALockedOutMemberIsNoRival(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		r := newRoster(t, "bo cy di")
+		r.sleep("bo")
+		r.nodes["ana"].remove("cy")
+		r.wake("bo") // its certificate now has the number of the team's token
+		time.Sleep(6 * time.Minute)
+		if rivals := r.nodes["ana"].Rivals(); rivals != nil {
+			t.Errorf("ana reports a split from %q", rivals)
+		}
+	})
+}

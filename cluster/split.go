@@ -1,0 +1,126 @@
+package cluster
+
+import (
+	"slices"
+
+	"caucus/cluster/identity"
+	"caucus/cluster/ledger"
+)
+
+// A team splits if concurrent removals cannot be merged. No node changes sides by itself, since a removed member could
+// stage such a split with its old token. Each node reports it, and its user chooses a side.
+
+// A Dispute is a removal on the other side of a split, by a member that this node has met. Until the dispute is
+// settled, this node has no session with the removed member.
+type Dispute struct {
+	Theirs    Removal `json:"theirs"`
+	Ours      Removal `json:"ours"`              // with which this node's side has split off
+	IsSettled bool    `json:"settled,omitempty"` // the user has joined one side, or the remover has joined this one
+}
+
+// disputes are never changed in place.
+type disputes []Dispute
+
+func (ds disputes) open() []Dispute {
+	return slices.DeleteFunc(slices.Clone(ds), func(d Dispute) bool { return d.IsSettled })
+}
+
+// bars reports whether an open dispute is about a member.
+func (ds disputes) bars(id identity.ID) bool {
+	return slices.ContainsFunc(ds, func(d Dispute) bool { return d.Theirs.ID == id && !d.IsSettled })
+}
+
+// with adds a dispute, unless its member is barred already, or the same removal was settled.
+func (ds disputes) with(next Dispute) disputes {
+	isSame := func(d Dispute) bool { return d.Theirs.ID == next.Theirs.ID && d.Theirs.By == next.Theirs.By }
+	if ds.bars(next.Theirs.ID) || slices.ContainsFunc(ds, isSame) {
+		return ds
+	}
+	return append(slices.Clone(ds[max(0, len(ds)+1-ledger.MaxListed):]), next)
+}
+
+// settled returns the disputes after those of one remover are settled, or all of them if remover is "".
+func (ds disputes) settled(remover identity.ID) disputes {
+	ds = slices.Clone(ds)
+	for i, d := range ds {
+		if remover == "" || remover == d.Theirs.By {
+			ds[i].IsSettled = true
+		}
+	}
+	return ds
+}
+
+// noteSplit records a split, and disconnects the members that the other side has removed. The caller must hold
+// c.tokenMu.
+func (c *Cluster) noteSplit(fork ledger.Fork) {
+	head := fork.Theirs.Head()
+	ours := Removal{ByName: authorName(fork.Ours[0]), Name: "a member"} // a merge has no statement
+	if removals := c.removalsIn(fork.Ours); removals != nil {
+		ours = removals[0].Removal
+	}
+	theirs := c.removalsIn(fork.Theirs)
+	r := c.rights()
+	c.mu.Lock()
+	c.history.Conflict = Conflict{By: head.Author, ByName: authorName(head), IsSplit: true}
+	for _, removal := range theirs {
+		if r.has(removal.ID) && !head.Lists(removal.ID) && c.isDisputable(removal, fork) {
+			c.history.Disputes = c.history.Disputes.with(Dispute{Theirs: removal.Removal, Ours: ours})
+		}
+	}
+	open := c.history.Disputes.open()
+	c.unlockAndSave()
+	for _, d := range open {
+		c.sessions.Drop(d.Theirs.ID)
+	}
+}
+
+// isDisputable reports whether a removal on the other side of a fork is to be heeded. A new key's is not, nor that of
+// a member that this side has removed by name, and so forgotten. The caller must hold c.mu.
+func (c *Cluster) isDisputable(r storedRemoval, fork ledger.Fork) bool {
+	remover := c.known[r.By]
+	if remover == nil || remover.NeverMet || remover.lastSeen.IsZero() {
+		return false
+	}
+	hasRemoverChangedSides := slices.Contains(fork.Ours.Tokens()[1:], remover.provedToken)
+	hasUserChangedSides := slices.ContainsFunc(c.removals, func(obeyed storedRemoval) bool {
+		return obeyed.isSame(r) && obeyed.By == r.By && !obeyed.IsHistory
+	})
+	return !hasRemoverChangedSides && !hasUserChangedSides
+}
+
+// settleByLink ends the disputes of a node that starts with the current link of its own side. Any other token ends
+// them in history.of. Call it before the first session.
+func (c *Cluster) settleByLink() {
+	own, _ := c.config.Folder.Token()
+	isOwn := func(link identity.Link) bool { return link.Token != nil && *link.Token == own }
+	if slices.ContainsFunc(c.config.Links, isOwn) && !c.removalStatus().IsBehind {
+		c.history.Disputes = c.history.Disputes.settled("")
+	}
+}
+
+// noteOtherToken is called for a peer whose token no record relates to this node's. If both have the same number, they
+// come from concurrent removals, one of them by a release before 0.10.0.
+func (c *Cluster) noteOtherToken(peer identity.ID, number uint64) {
+	_, own := c.config.Folder.Token()
+	c.mu.Lock()
+	k := c.known[peer]
+	isRival := own > 0 && number == own
+	if k == nil || k.hasRivalToken == isRival {
+		c.mu.Unlock()
+		return
+	}
+	k.hasRivalToken = isRival
+	c.unlockAndNotify()
+}
+
+// Rivals returns the names of the members whose token differs from this node's, but has the same number. It omits
+// those that ErrDiverged describes.
+func (c *Cluster) Rivals() (names []string) {
+	isRival := func(_ *Member, k *peerState, _ bool) bool {
+		return k.hasRivalToken && !k.lastSeen.IsZero() && !c.isApart(k) && !c.removalStatus().IsBehind
+	}
+	for _, m := range c.others(isRival) {
+		names = append(names, m.Name)
+	}
+	return names
+}
