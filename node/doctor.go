@@ -29,7 +29,9 @@ func (n *Node) doctor() []api.Finding {
 	here, missing := n.others()
 	in, status := n.status(here, missing)
 	found := []api.Finding{n.checkAddress(ctx, here), {Question: amIIn, OK: in, What: status}}
-	if len(here) == 0 {
+	if split := n.splitNote(); split != "" {
+		found = append(found, api.Finding{Question: amIIn, What: split})
+	} else if len(here) == 0 {
 		if in { // after a failed join, the invitation would lead to a separate team with only this node
 			found[1].Do = "Teammates join with: caucus serve " + n.Members(ctx).Invitation
 		}
@@ -41,9 +43,6 @@ func (n *Node) doctor() []api.Finding {
 				found = append(found, api.Finding{Question: amIIn, What: m.Name + ": " + m.Problem.Error()})
 			}
 		}
-	}
-	if split := n.splitNote(); split != "" {
-		found = append(found, api.Finding{Question: amIIn, What: split})
 	}
 	return append(found, n.checkModel(ctx)...)
 }

@@ -169,7 +169,7 @@ func (n *Node) status(here, missing []string) (in bool, text string) {
 
 // searchHelp returns advice on reconnecting if no known teammate is online 10 s or more after the start, and otherwise "".
 func (n *Node) searchHelp(here, names []string) string {
-	if time.Since(n.started) < joinTimeout || len(here) > 0 || n.joinProblem(here) != nil {
+	if time.Since(n.started) < joinTimeout || len(here) > 0 || n.joinProblem(here) != nil || n.splitNote() != "" {
 		return ""
 	}
 	for _, m := range n.cluster.Away() {
