@@ -143,10 +143,12 @@ func (s *scenario) checkRemovalsHold(p *person) {
 	}
 }
 
-// getsVoteOf reports whether a row that p is asked about reaches another node.
+// getsVoteOf reports whether a row that p is asked about reaches another node. A lent model votes locally.
 func (s *scenario) getsVoteOf(p, other *person) bool {
 	reply, _ := get[api.Consensus](s, p, "/consensus?features=5.1,3.5,1.4,0.2&wait=all")
-	return slices.ContainsFunc(reply.Votes, func(v api.Vote) bool { return v.Name == other.Name && v.Outcome == "ok" })
+	return slices.ContainsFunc(reply.Votes, func(v api.Vote) bool {
+		return v.Name == other.Name && v.Outcome == "ok" && v.Copy.IsZero()
+	})
 }
 
 // checkListedAreTogether checks that those whom all removals have listed are one team, unless they report a split.
