@@ -22,7 +22,7 @@ import (
 )
 
 type membersQuery struct {
-	Removing string `query:"removing" description:"a member about to be removed: keepable then also has those that only teammates have met"`
+	Removing string `query:"removing" description:"a member to be removed; keepable then has those that teammates have met"`
 }
 
 func (s *Server) members(c *gin.Context) (any, error) {
