@@ -32,10 +32,12 @@ func testRemoveOneOfTwoWithTheSameName(t *simulation.T) {
 			}
 		}
 	}
-	if _, _, err := ben.Remove(t.Context(), "ben", cluster.Keep{}); err == nil || !strings.Contains(err.Error(), "caucus leave") {
+	_, _, err := ben.Remove(t.Context(), "ben", cluster.Keep{})
+	if err == nil || !strings.Contains(err.Error(), "caucus leave") {
 		t.Error(err)
 	}
-	if removed, _, err := ana.Remove(t.Context(), other.Self().ID.Short(), cluster.Keep{}); err != nil || removed.ID != other.Self().ID {
+	removed, _, err := ana.Remove(t.Context(), other.Self().ID.Short(), cluster.Keep{})
+	if err != nil || removed.ID != other.Self().ID {
 		t.Error(removed, err)
 	}
 }

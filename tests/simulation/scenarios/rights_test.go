@@ -134,7 +134,8 @@ func (s *scenario) checkRemovedGetNoRows() {
 		for _, p := range s.running() {
 			hasMet := p.met[r.by].token == r.replaced && p.isSettledSince(p.met[r.by].time)
 			if hasMet && p != r.victim && s.getsVoteOf(p, r.victim) {
-				s.broken("a node sends rows to a member that a teammate has removed", "%s asks %s", p.Name, r.victim.Name)
+				const rule = "a node sends rows to a member that a teammate has removed"
+				s.broken(rule, "%s asks %s", p.Name, r.victim.Name)
 			}
 		}
 	}
@@ -155,7 +156,8 @@ func (w *writer) generateRights() {
 		case 0, 1:
 			w.step(who, w.pick("stops", "stops", "is-killed", "moves-to 1"))
 		case 2, 3, 4:
-			w.step(w.pick(who, "ana", w.people[len(w.people)-1]), "expels", w.anybody(), w.pick("keeping", "keeping", ""))
+			remover := w.pick(who, "ana", w.people[len(w.people)-1])
+			w.step(remover, "expels", w.anybody(), w.pick("keeping", "keeping", ""))
 		case 5, 6, 7:
 			if len(newcomers) > 0 {
 				who = newcomers[0]
