@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/ledger"
 	"caucus/cluster/state"
 )
 
@@ -37,7 +38,8 @@ type contact struct {
 	Missed   bool `json:"missed,omitempty"`    // this node changed its team token after it last met the member; since 0.6.0
 	NeverMet bool `json:"never_met,omitempty"` // see Member.NeverMet; since 0.7.0
 
-	Relay identity.ID `json:"relay,omitempty"` // see Member.lastRelay; since 0.11.0
+	Relay  identity.ID    `json:"relay,omitempty"`  // see Member.lastRelay; since 0.11.0
+	Proved ledger.TokenID `json:"proved,omitempty"` // see peerState.provedToken; since 0.11.0
 }
 
 // HasMembers reports whether the node with this folder was in a team.
@@ -92,6 +94,7 @@ func (c *Cluster) load() {
 		return
 	}
 	c.saved[contactsFile] = string(b) // so that a restart needs no free disk space
+	token, _ := c.config.Folder.Token()
 	for _, saved := range contacts {
 		seen, _ := time.Parse(time.DateOnly, saved.Seen)
 		if id, err := identity.ParseID(string(saved.ID)); err == nil {
@@ -100,6 +103,10 @@ func (c *Cluster) load() {
 			k.Name, k.urls, k.lastSeen, k.Left, k.tokenChanged = saved.Name, saved.URLs, seen, saved.Left, saved.Missed
 			k.NeverMet = saved.NeverMet
 			k.lastRelay = saved.Relay
+			k.provedToken = saved.Proved
+			if saved.Proved == "" && !saved.Missed && !saved.NeverMet { // saved by a release before 0.11.0
+				k.provedToken = ledger.IDOf(token)
+			}
 			for _, url := range saved.Typed {
 				c.typed[url] = true
 			}
@@ -147,8 +154,16 @@ func (c *Cluster) save() error {
 		if !k.lastSeen.IsZero() {
 			typed := slices.DeleteFunc(slices.Clone(k.urls), func(url string) bool { return !c.typed[url] })
 			contacts = append(contacts, contact{
-				ID: id, Name: k.Name, URLs: k.urls, Seen: k.lastSeen.Format(time.DateOnly), Typed: typed,
-				Left: k.Left, Missed: k.tokenChanged, NeverMet: k.NeverMet, Relay: k.lastRelay,
+				ID:       id,
+				Name:     k.Name,
+				URLs:     k.urls,
+				Seen:     k.lastSeen.Format(time.DateOnly),
+				Typed:    typed,
+				Left:     k.Left,
+				Missed:   k.tokenChanged,
+				NeverMet: k.NeverMet,
+				Proved:   k.provedToken,
+				Relay:    k.lastRelay,
 			})
 		}
 	}
@@ -159,7 +174,7 @@ func (c *Cluster) save() error {
 		admin = new(c.admin)
 	}
 	var records *history
-	if len(c.history.Chain)+len(c.history.Departures) > 0 {
+	if len(c.history.Chain)+len(c.history.Departures)+len(c.history.Disputes) > 0 {
 		records = new(c.history)
 	}
 	c.mu.Unlock()

@@ -31,6 +31,10 @@ func (n *Node) doctor() []api.Finding {
 	found := append([]api.Finding{n.checkAddress(ctx, here)}, findingsOf(canReach, n.soleRelayNote())...)
 	membership := api.Finding{Question: amIIn, OK: in, What: status}
 	missed := findingsOf(amIIn, append(n.lostRelayNote(), n.replicasNote(n.team.CurrentView())...))
+	split := n.splitNote()
+	if split != "" {
+		missed = append(missed, api.Finding{Question: amIIn, What: split})
+	}
 	if len(here) == 0 && missed == nil {
 		if in { // after a failed join, the invitation would lead to a separate team with only this node
 			membership.Do = "Teammates join with: caucus serve " + n.Members(ctx).Invitation
@@ -40,7 +44,7 @@ func (n *Node) doctor() []api.Finding {
 		}
 	}
 	found = append(append(found, membership), missed...)
-	if len(here) == 0 {
+	if len(here) == 0 && split == "" {
 		for _, m := range n.cluster.Away() {
 			if m.Problem != nil {
 				found = append(found, api.Finding{Question: amIIn, What: m.Name + ": " + m.Problem.Error()})
