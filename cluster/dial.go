@@ -31,10 +31,12 @@ func (c *Cluster) exchange(id identity.ID) {
 
 // connect opens a session with a node.
 func (c *Cluster) connect(id identity.ID) {
+	began := time.Now()
 	err := c.sessions.Connect(c.ctx, id)
 	if err == nil {
 		return
 	}
+	c.redialIfWokenSince(id, began)
 	c.giveUp(id)
 	c.mu.Lock()
 	k := c.entry(id)
@@ -62,6 +64,19 @@ func (c *Cluster) connect(id identity.ID) {
 	if k.lastSeen.IsZero() {
 		delete(c.known, id) // the node was known only from gossip, which will announce it again if it exists
 	}
+}
+
+// redialIfWokenSince makes a member due again if wake ran during a failed dial. The dial that wake caused has only shared
+// that one, which may be from before the member was back.
+func (c *Cluster) redialIfWokenSince(id identity.ID, began time.Time) {
+	c.mu.Lock()
+	k := c.known[id]
+	if k == nil || !c.woken.After(began) {
+		c.mu.Unlock()
+		return
+	}
+	k.nextDial = time.Time{}
+	c.unlockAndNotify()
 }
 
 // giveUp marks a member as offline once it has had no session for 5 * Pace, the time that memberlist needs to notice a

@@ -398,3 +398,42 @@ func TestANodeReturnsToItsOldTeamOnceItsNewSettingsAreUndone(t *testing.T) {
 		ana types
 	`)
 }
+
+func TestARequestDuringAFailingDialStillReconnects(t *testing.T) {
+	play(t, `
+		ana tunnels
+		ana lags bo 120ms
+		ana lags cy 2ms
+		bo is-at-home
+		bo lags ana 10ms
+		bo lags cy 40ms
+		cy is-at-home
+		cy tunnels
+		cy lags ana 2ms
+		cy lags bo 2ms
+		ana types data=own drop=true model=linear lend=true labels-from=members
+		bo types data=own drop=true join=ana model=tree lend=true
+		cy types data=own drop=true join=ana model=linear lend=true
+		all wait 2s
+		bo exports table
+		bo types with=bo
+		cy types
+		bo exports table
+		bo clicks with=bo
+		ana types data=own drop=true
+		all wait 1ms
+		bo exports table
+		cy clicks with=none
+		all wait 1s
+		ana moves-to 2
+		ana is-killed
+		all wait 4m
+		ana moves-to 0
+		ana types
+		cy asks
+		all wait 1ms
+		cy stops
+		all calm
+		ana clicks model=linear lend=true
+	`)
+}
