@@ -25,6 +25,8 @@
 //  9. No locked-out key obtains a token without the current link, even as a lender or under a second name. No kept
 //     member is locked out, even if the remover has never met it. A node that has seen a removal sends the removed
 //     member no row (removals_test.go, rights_test.go).
+//  10. Training rows leave only under --send-rows, without targets or hidden rows, and only to teammates. A link to
+//     another team ends the setting (sample_test.go).
 //
 // steps_test.go lists the steps, and generate_test.go makes a scenario from a seed. "go test" plays a few seeds, and the
 // scenarios of found_test.go. "make simulate" plays new seeds for ten minutes. It shrinks a failing scenario to the fewest steps

@@ -22,7 +22,7 @@ type theme func(w *writer, who string)
 var themes = []theme{
 	(*writer).restart, (*writer).changeModel, (*writer).changeSwitch, (*writer).changeTable, (*writer).changeTeam,
 	(*writer).useTeam, (*writer).spoilNetwork, (*writer).spoilDisk, (*writer).keepTest, (*writer).hurry,
-	(*writer).takeTurns, (*writer).mail,
+	(*writer).takeTurns, (*writer).mail, (*writer).sendRows,
 }
 
 // generate returns the scenario of a seed.

@@ -96,6 +96,7 @@ type person struct {
 	membership membership
 	linkHistory
 	tokenHistory
+	sampleHistory
 }
 
 // play plays a scenario, and fails the test at the first rule that is broken. It ends each scenario with a calm minute.
@@ -125,6 +126,7 @@ func play(t *testing.T, text string) {
 				s.noteTokens(p)
 				s.checkRemovalsHold(p)
 				s.checkSent(p, p.settings)
+				s.checkRecipients(p)
 				s.checkNoCopyIsBack(p)
 			}
 		}

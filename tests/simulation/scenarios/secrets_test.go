@@ -5,12 +5,9 @@ package scenarios
 import (
 	"bytes"
 	"compress/gzip"
-	"encoding/binary"
 	"io"
 	"maps"
-	"math"
 	"slices"
-	"strconv"
 
 	"caucus/internal/agent"
 	"caucus/tests/simulation"
@@ -45,6 +42,7 @@ func (s *scenario) secrets(p *person, now settings) (all []secret) {
 	if p.unsure != nil {
 		return all
 	}
+	all = append(all, s.sampleSecrets(p, now)...)
 	for _, name := range []string{"own", "other"} {
 		if !p.contest.hasUsed[name] && fileName(now["data"]) != name && (name != "own" || now["test"] == "") {
 			all = append(all, secret{"a word of a table that is not in use", markOf(p, name)})
@@ -55,10 +53,8 @@ func (s *scenario) secrets(p *person, now settings) (all []secret) {
 	}
 	if s.layout.numbers && (now.isOn("hand-out") || now["test"] != "") && maps.Equal(now, p.settings) {
 		for _, answer := range p.contest.hiddenAnswers {
-			number, _ := strconv.ParseFloat(answer, 64)
-			bits := math.Float64bits(number)
-			for _, form := range [][]byte{[]byte(answer), binary.LittleEndian.AppendUint64(nil, bits), binary.BigEndian.AppendUint64(nil, bits)} {
-				all = append(all, secret{"a hidden answer", string(form)})
+			for _, form := range formsOf(answer) {
+				all = append(all, secret{"a hidden answer", form})
 			}
 		}
 	}
@@ -80,7 +76,11 @@ func (s *scenario) checkSent(p *person, either ...settings) {
 		unpackedAt := len(stream)
 		stream = append(stream, unpack(stream)...)
 		for _, x := range secrets {
-			if at := bytes.LastIndex(stream, []byte(x.bytes)); at >= 0 && (x.what != ownCopy || at >= unpackedAt) {
+			searched := stream
+			if x.what == trainingCell {
+				searched = stream[:unpackedAt]
+			}
+			if at := bytes.LastIndex(searched, []byte(x.bytes)); at >= 0 && (x.what != ownCopy || at >= unpackedAt) {
 				s.broken(x.what+" has left", "%s has sent %q", p.Name, stream[max(0, at-200):min(len(stream), at+100)])
 			}
 		}

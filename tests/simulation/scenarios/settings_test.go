@@ -4,6 +4,7 @@ package scenarios
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -34,7 +35,7 @@ func (s settings) deleteAll(names []string) {
 // needFiles reports whether a running node reads its files for a change to these settings.
 func (s settings) needFiles() bool {
 	others := maps.Clone(s)
-	others.deleteAll([]string{"here", "members-only"})
+	others.deleteAll([]string{"here", "members-only", "send-rows"})
 	if !others.isOn("lend") {
 		delete(others, "lend")
 	}
@@ -56,6 +57,7 @@ func (s *scenario) wish(p *person, words []string) (asked settings, saysYes bool
 	}
 	if asked["data"]+p.settings["data"] == "" { // the flowers have no such columns
 		delete(asked, "drop")
+		delete(asked, "send-rows")
 	}
 	if !p.hasTable() {
 		delete(asked, "ignore")
@@ -67,6 +69,9 @@ func (s *scenario) wish(p *person, words []string) (asked settings, saysYes bool
 		asked.deleteAll(fileSettings)
 	}
 	p.mayHaveLent = p.mayHaveLent || asked.isOn("lend")
+	p.mayHaveSent = p.mayHaveSent || asked.isOn("send-rows")
+	p.mayPredictTargets = p.mayPredictTargets || cmp.Or(asked["model"], p.settings["model"]) != "linear"
+	p.tokenBeforeLink = p.storedToken()
 	p.contest.hasKeptATest = p.contest.hasKeptATest || asked.isOn("hand-out") || asked["test"] != ""
 	if asked["join"] != "" && p.pending != nil {
 		p.doubt(p.pending)
@@ -137,6 +142,9 @@ func (s *scenario) typeCommand(p *person, words []string) {
 	case err == nil:
 		if asked["data"] != "" && asked["drop"] == "" && p.settings.isOn("drop") && p.unsure == nil {
 			asked["drop"] = "true" // dropped columns stay dropped in another table
+		}
+		if _, isAsked := asked["send-rows"]; isAsked && p.settings != nil { // a new process has no old setting
+			p.settings["send-rows"] = asked["send-rows"]
 		}
 		s.confirm(p, asked, mustWork, true)
 		if p.isFull { // the terminal warns that the settings were not saved
@@ -259,6 +267,7 @@ func (s *scenario) settingsOf(p *person) (settings, bool) {
 	return p.addFileSettings(settings{
 		"data": *now.Data, "test": *now.Test, "label": *now.Label, "model": *now.Model, "drop": text(len(*now.Drop) > 0),
 		"lend": text(*now.Lend), "here": text(*now.Here), "members-only": text(*now.MembersOnly), "hand-out": text(*now.HandOut),
+		"send-rows":   text(*now.SendRows),
 		"ignore":      strings.Join(*now.Ignore, ","),
 		"labels-from": labels.From[strings.LastIndex(labels.From, " ")+1:],
 	}), true
@@ -280,11 +289,13 @@ func (s *scenario) confirm(p *person, asked settings, mustWork, hasReadFiles boo
 		case isAsked && fileName(now[name]) != fileName(strings.TrimSuffix(want, "none")):
 			s.broken("a setting is not as it was asked for", "%s has %s=%s, and asked for %s", p.Name, name, now[name], want)
 		case isAsked || isUnsure || p.settings == nil || otherTable && goesWithTable:
+		case name == "send-rows" && !now.isOn(name) && (asked["join"]+p.unsure["join"] != "" || p.pending != nil):
 		case name == "allow-guessing" && asked["answers"]+p.unsure["answers"]+asked["id"] != "":
 		case now[name] != p.settings[name]:
 			s.broken("a setting is lost", "%s has %s=%s, and had %s", p.Name, name, now[name], p.settings[name])
 		}
 	}
+	s.checkSendRowsHasEnded(p, asked, now)
 	s.checkSent(p, p.settings, now)
 	if p.settings = now; !p.isFull {
 		p.unsure = nil

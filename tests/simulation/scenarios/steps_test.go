@@ -27,7 +27,7 @@ var verbs = map[string]func(s *scenario, p *person, words []string){
 	"tunnels":    (*scenario).openTunnel,
 
 	// The node. Settings are data=own|other|shared, test=a|b|c|none, model=KIND, drop=true|false, labels-from=members|me,
-	// ignore=age|none, join=PERSON|nowhere, and true or false for lend, here, members-only and hand-out. "yes" confirms all prompts.
+	// ignore=age|none, join=PERSON|nowhere, and true or false for lend, send-rows, here, members-only and hand-out. "yes" confirms all prompts.
 	// In the terminal there are also answers=asked|none, id=id|none, allow-guessing=true, and with=PERSON|none for an exported file.
 	"types":      (*scenario).typeCommand,           // stops the node, and types "caucus serve" with some settings
 	"clicks":     whileRunning((*scenario).click),   // changes settings in the web UI
@@ -47,6 +47,7 @@ var verbs = map[string]func(s *scenario, p *person, words []string){
 	"exports": whileRunning((*scenario).export),
 	"has":     whileRunning((*scenario).expectCopies), // ana has bo cy; only in written scenarios
 	"ranks":   whileRunning((*scenario).expectRanked), // ana ranks bo cy; only in written scenarios
+	"sent":    whileRunning((*scenario).expectSent),   // ana sent bo cy: her training rows; only in written scenarios
 	"asks":    whileRunning((*scenario).ask),          // ana asks [here]
 	"weighs":  whileRunning((*scenario).askWithout),   // ana weighs bo: with 0, and herself with 2
 	"labels":  whileRunning((*scenario).label),        // ana labels 5|undo|clear
@@ -82,13 +83,13 @@ var verbs = map[string]func(s *scenario, p *person, words []string){
 var grammar = regexp.MustCompile(strings.NewReplacer(
 	"PERSON", `(ana|bo|cy|di|ed|flo)`, "TIME", `\d+(ms|s|m|h)`, "\n", "", "\t", "",
 ).Replace(`^(all (calm|heal|writes-token|wait TIME|have( labels| numbers)?( ids)?( three-classes)?)|PERSON (
-	is-at-home|tunnels|sets|renames|tightens|rotates|stops|is-killed|fills-disk|frees-disk|leaves|exports( table)?|(has|ranks)( PERSON)*|asks( here)?|(crashes-at|moves-to) \d+|
+	is-at-home|tunnels|sets|renames|tightens|rotates|stops|is-killed|fills-disk|frees-disk|leaves|exports( table)?|(has|ranks|sent)( PERSON)*|asks( here)?|(crashes-at|moves-to) \d+|
 	deploys|scales-down|writes-token|founds|resumes|quits|follows PERSON|expels PERSON( anyway| keeping)?|repeats|races PERSON PERSON PERSON|
 	lends|poses-as PERSON PERSON|
 	labels (\d+|undo|clear)|edits (sort|shuffle|delete|add|answers|ages|unit|case|swap|undo)|(removes|cuts|mutes|weighs) PERSON|lags PERSON TIME|
 	(types|clicks)( yes| ignore=(age|none)| data=(own|other|shared)| test=(a|b|c|none)| labels-from=(me|members)| join=(nowhere|PERSON)|
 	 answers=(asked|none)| id=(id|none)| with=(none|PERSON)|
-	 model=(auto|bayes|boost|knn|linear|randforest|svm|tree)| (drop|lend|allow-guessing|here|members-only|hand-out)=(true|false))*))$`))
+	 model=(auto|bayes|boost|knn|linear|randforest|svm|tree)| (drop|lend|send-rows|allow-guessing|here|members-only|hand-out)=(true|false))*))$`))
 
 func whileRunning(do func(*scenario, *person, []string)) func(*scenario, *person, []string) {
 	return func(s *scenario, p *person, words []string) {
