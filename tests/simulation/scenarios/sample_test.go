@@ -41,14 +41,20 @@ func (w *writer) sendRows(who string) {
 	w.step(other, "types", "lend=false")
 }
 
-// formsOf returns a number as text, and as it may travel.
-func formsOf(text string) []string {
+// formsOf returns a number as text, and as it may travel; see node/team/wire.go. The last form is that of a short
+// decimal. next is the byte that follows it, if any, since five bytes would sometimes occur in ciphertext.
+func formsOf(text string, next ...byte) []string {
 	number, _ := strconv.ParseFloat(text, 64)
 	bits := math.Float64bits(number)
 	little := binary.LittleEndian.AppendUint64(nil, bits)
 	big := binary.BigEndian.AppendUint64(nil, bits)
-	return []string{text, string(little), string(big)}
+	whole, fraction, _ := strings.Cut(text, ".")
+	digits, _ := strconv.ParseInt(whole+fraction, 10, 64)
+	decimal := binary.AppendVarint([]byte{decimalCell | byte(len(fraction))<<4}, digits)
+	return []string{text, string(little), string(big), string(append(decimal, next...))}
 }
+
+const decimalCell = 8
 
 // trainingCell is looked for only in what is not packed, since a lent model may have such a value.
 const trainingCell = "a cell of a training row"
@@ -64,7 +70,7 @@ func (s *scenario) sampleSecrets(p *person, now settings) (all []secret) {
 		for _, r := range s.file(p, name).rows {
 			var cells []string
 			if !isSent {
-				cells = formsOf(r.size)
+				cells = formsOf(r.size, decimalCell) // the age follows
 			}
 			if s.layout.numbers && !p.mayPredictTargets {
 				cells = append(cells, formsOf(r.answer)...)
