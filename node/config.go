@@ -42,7 +42,7 @@ type Config struct {
 	HeldOut     <-chan heldout.ExternalVotes // out-of-fold predictions of a Model that was fitted elsewhere; may be nil
 	RowIDs      *team.RowIDs                 // set to match rows with teammates by an id column; Table must then have IDs
 	Drop        []string                     // columns dropped from Table; they are also dropped from labelled rows
-	Withheld    []string                     // id, person and ignored columns, which SendsRows leaves blank
+	Withheld    []string                     // columns that SendsRows leaves blank, such as ids
 	LentFile    []byte                       // the serialised Model (lent.Encode) or its predictions, for teammates; nil shares neither
 	NotLent     error                        // why LentFile is nil, although the user asked for it
 	Policy      export.Policy                // which copies may leave; LentFile has passed it

@@ -50,7 +50,7 @@ func (c Config) card() team.Card {
 	return card
 }
 
-// withheldFeatures returns the table's features that identify rows or persons, or are ignored, in any spelling.
+// withheldFeatures returns the table's features that c.Withheld names, in any spelling, and a guessed person column.
 func (c Config) withheldFeatures() []string {
 	if c.Table == nil {
 		return nil

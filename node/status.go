@@ -216,6 +216,7 @@ func (n *Node) LinkNote() string {
 	switch {
 	case path != "":
 		return fmt.Sprintf("Teammates with Caucus 0.1.0 must update before they join: it ignores the path /%s after %s.", path, host)
+	case link != n.cluster.Self().URL: // a teammate's tunnel
 	case strings.HasPrefix(link, "http://") && n.public.URL() == "" && n.public.tunnel == nil && n.machine.InContainer:
 		return "This node runs in a container, so only other containers can use this link. " + outsideContainer
 	}

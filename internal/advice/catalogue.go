@@ -65,7 +65,7 @@ func MatchByID(quoted, column string) Advice {
 var (
 	SendRows = Advice{
 		Code:    "send_rows",
-		Text:    "To score them on your rows, whose features they then see: caucus set --send-rows",
+		Text:    "To score them, send them the features of your rows: caucus set --send-rows",
 		Setting: "send-rows",
 		Value:   "true",
 	}

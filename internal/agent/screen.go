@@ -245,7 +245,8 @@ func (s *screen) showInvitation(ctx context.Context) {
 			s.Terminal.Say("Note: %s", note)
 		}
 	}
-	s.invited = links
+	const maxRemembered = 100 // a teammate can announce any number of URLs
+	s.invited = append(s.invited[max(0, len(s.invited)-maxRemembered):], links...)
 }
 
 // ownAppHint tells the teammates of a node that serves an app how to serve theirs: the join line starts a built-in model.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"caucus/internal/phrase"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/ml/train"
@@ -27,6 +28,10 @@ func (h *Host) applySendRows(ctx context.Context, d *draft, wanted spec) error {
 	case err == nil:
 		d.SendsRows = true
 		d.Withheld = slices.Concat(wanted.Ignore, []string{wanted.ID, wanted.Person}, d.parent.idFeatureNames(d.Model.Card()))
+		if copies := d.Table.CopiesOfTarget(); copies != nil {
+			d.Withheld = append(d.Withheld, copies...)
+			h.note(d, "the rows that you send lack the columns that give away the target: "+phrase.Names(copies))
+		}
 	case wanted.given.Has(settings.SendRows):
 		return terminal.UsageError("your rows cannot be sent: %w (--send-rows)", err)
 	default:
@@ -41,7 +46,7 @@ func (d *draft) checkSendRows(ctx context.Context, wanted spec) error {
 	switch {
 	case d.Model.Card().IsImageModel():
 		return errors.New("they are images")
-	case d.HiddenTest.Taken != nil:
+	case d.HiddenTest.Taken != nil, d.HiddenTest.Offered != nil:
 		return errors.New("they are the table that your whole class has")
 	case d.Table == nil:
 		return errors.New("this node has no training table")

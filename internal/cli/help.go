@@ -17,7 +17,7 @@ const hasFlagGroups = "has-flag-groups"
 // serveGroups are the sections of "caucus serve --help". Flags that are not listed go into the last section.
 var serveGroups = []struct{ title, flags string }{
 	{"Common", "data label model join name tunnel lend"},
-	{"Privacy", "drop person groups here members-only"},
+	{"Privacy", "drop person groups here members-only send-rows"},
 	{"Offline members", "answers id allow-guessing with"},
 	{"Competitions", "hand-out test new-contest yes"},
 	{"Training and weighting", "as sheet ignore params for labels-from weights trust"},

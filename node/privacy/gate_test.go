@@ -86,6 +86,6 @@ func testSampleIsCountedAndCannotBeFetched(t *simulation.T) {
 		t.Errorf("bo has got %v, and ana counts %v", bo.counts, counts)
 	}
 	report := ana.asOwner("GET /privacy")
-	has(t, report, "Yes: members get the features of up to 1,000 rows", "person column (doctor)", "--send-rows=false")
+	has(t, report, "Yes: members get the features of up to 1,000 rows", "stay blank: doctor", "--send-rows=false")
 	has(t, report, "training rows, without targets", "rounded to two digits", api.SentGains)
 }

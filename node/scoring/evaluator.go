@@ -64,7 +64,7 @@ type Evaluator struct {
 	rechecks     rechecks
 	last         atomic.Pointer[validation.Result]
 
-	sample        []int                 // cache of sampleFor
+	sample        []int                 // see chooseSample
 	heldOutSample map[int]ml.Prediction // cache of holdOut, by table row
 
 	waiting   atomic.Int32 // number of callers that wait for the validation; see SkipDebounce

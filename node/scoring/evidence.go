@@ -48,6 +48,7 @@ func (e *Evaluator) gatherEvidence(ctx context.Context, v *team.View) (ev valida
 		ev.HasCells[m.ID] = m.Profile != nil && m.LeakCheck.Passed && e.HeldOut.HasCellsOf(m)
 	}
 	if e.Table != nil {
+		e.chooseSample()
 		ev.TableRows = e.Table.Len()
 		ev.TableColumns = e.tableRows(v, nil).Names
 		ev.Table, ev.Problem = e.onTable(ctx, v)

@@ -41,21 +41,25 @@ func (e *Evaluator) remedy(v *team.View) *advice.Advice {
 	return nil
 }
 
+// chooseSample sets e.sample once. A saved choice must follow each edit of the table, even while nothing is sent.
+func (e *Evaluator) chooseSample() {
+	isInUse := e.Sending.IsOn || sample.IsChosen(e.team.Folder)
+	if e.sample != nil || !isInUse {
+		return
+	}
+	var err error
+	if e.sample, err = sample.Choose(e.team.Folder, e.Table.Keys()); err != nil {
+		e.team.Log.Warn("cannot save which rows teammates get; this is retried", "error", err)
+	}
+}
+
 // sampleFor returns the table rows to send to the teammates in v, or nil if nobody needs them.
 func (e *Evaluator) sampleFor(v *team.View) []int {
-	if !e.Sending.IsOn || !e.canSend(v) || !v.Self.HasFolds() {
-		return nil
+	isNeeded := slices.ContainsFunc(v.Voters, func(m *team.Member) bool { return validation.NeedsSample(v, m) })
+	if isNeeded && e.Sending.IsOn && e.canSend(v) && v.Self.HasFolds() {
+		return e.sample
 	}
-	if e.sample == nil { // even if nobody needs it now: the saved choice must follow each edit of the table
-		var err error
-		if e.sample, err = sample.Choose(e.team.Folder, e.Table.Keys()); err != nil {
-			e.team.Log.Warn("cannot save which rows teammates get; this is retried", "error", err)
-		}
-	}
-	if !slices.ContainsFunc(v.Voters, func(m *team.Member) bool { return validation.NeedsSample(v, m) }) {
-		return nil
-	}
-	return e.sample
+	return nil
 }
 
 // askSample sends the sample to the teammates that need it, and adds their votes to those on the table rows inTable,

@@ -16,7 +16,7 @@ SENTENCES = {
     "fix_weights": "To overrule that, pass weights",
     "prepare_features": "If its notebook computes such features, pass that function to caucus.share as prepare=",
     "match_by_id": "To match rows by id, each member shares with {}",
-    "send_rows": "To score them on your rows, whose features they then see: node.set(send_rows=True)",
+    "send_rows": "To score them, send them the features of your rows: node.set(send_rows=True)",
     "ask_to_lend": "To score them on your rows, ask them to lend their models",
     "stop_sending": "To stop sending: node.set(send_rows=False)",
 }

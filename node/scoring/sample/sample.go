@@ -6,10 +6,13 @@
 package sample
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/json"
+	"fmt"
 	"math/rand/v2"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"caucus/cluster/state"
@@ -27,6 +30,7 @@ const (
 
 // A choice is the content of savedFile.
 type choice struct {
+	Secret    string   `json:"secret"`
 	TableRows int      `json:"table_rows"`
 	Rows      []int    `json:"rows"`  // indexes in the table
 	Keys      []uint64 `json:"keys"`  // the hash of each of Rows
@@ -41,12 +45,36 @@ func Choose(folder *state.Folder, keys []uint64) ([]int, error) {
 	if json.Unmarshal(text, &saved) != nil {
 		saved = choice{}
 	}
-	next := saved.findIn(keys).filledUp(keys, folder.Key().HashKey())
+	next := saved.findIn(keys)
+	next.Secret = cmp.Or(saved.Secret, secretOfOtherNodes(folder), newSecret(folder))
+	next = next.filledUp(keys)
 	newText, _ := json.Marshal(next) // cannot fail for numbers
 	if slices.Equal(newText, text) {
 		return next.Rows, nil
 	}
 	return next.Rows, folder.WriteOrRetry(savedFile, newText)
+}
+
+// IsChosen reports whether a node has a saved choice, which Choose must then keep up to date.
+func IsChosen(folder *state.Folder) bool { return state.Exists(folder.Path(savedFile)) }
+
+// secretOfOtherNodes returns the secret of one of the user's other nodes, or "". A notebook starts a new node for each
+// type of model, and all should send the same rows.
+func secretOfOtherNodes(folder *state.Folder) string {
+	root := filepath.Dir(folder.Path(""))
+	nodes, _ := os.ReadDir(root) // after an error, this node has a secret of its own
+	for _, node := range nodes {
+		var other choice
+		text, _ := os.ReadFile(filepath.Join(root, node.Name(), savedFile))
+		if json.Unmarshal(text, &other) == nil && other.Secret != "" {
+			return other.Secret
+		}
+	}
+	return ""
+}
+
+func newSecret(folder *state.Folder) string {
+	return fmt.Sprintf("%x", sha256.Sum256([]byte("caucus sample "+folder.Key().HashKey())))
 }
 
 // findIn returns the chosen rows as they stand in a table that may have been edited, without their Keys.
@@ -73,8 +101,8 @@ func (c choice) findIn(keys []uint64) choice {
 }
 
 // filledUp returns c with further rows, until MaxRows have been drawn.
-func (c choice) filledUp(keys []uint64, secret string) choice {
-	random := rand.NewChaCha8(sha256.Sum256([]byte("caucus sample " + secret)))
+func (c choice) filledUp(keys []uint64) choice {
+	random := rand.NewChaCha8(sha256.Sum256([]byte(c.Secret)))
 	ranks := make([]uint64, len(keys))
 	for row := range ranks {
 		ranks[row] = random.Uint64()

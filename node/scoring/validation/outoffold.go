@@ -28,6 +28,9 @@ func (r *Result) foldFactors() (factors [folds][]weight.Factors) {
 		}
 		learned := from.learnWeights(slices.Concat(from.labelled(), from.table))
 		learned.Muted, _ = from.mute(from.audit())
+		if sampleOf(r.table) != nil { // the self weight was fitted without the muted members, and a fold may miss one
+			learned.Muted = r.Learned.Muted
+		}
 		factors[fold] = r.factors(learned)
 	}
 	return factors

@@ -3,8 +3,11 @@ package validation
 import (
 	"slices"
 
+	"caucus/cluster/identity"
+	"caucus/node/api"
 	"caucus/node/note"
 	"caucus/node/team"
+	"caucus/node/team/compare"
 	"caucus/node/vote"
 )
 
@@ -69,10 +72,64 @@ func (r *Result) onlyOnCentroids() (_ note.Note, ok bool) {
 			names = append(names, m.Name)
 		}
 	}
-	found := note.OnCentroids.With("members", names)
+	found := note.OnCentroids.With("members", names, "sent", r.SendsRows && r.Remedy == nil)
 	if names == nil || r.Remedy == nil {
 		return found, names != nil
 	}
 	isBeyondRemedy := func(m *team.Member) bool { return OriginOnTrainingRows(m) != vote.OtherRows || !NeedsSample(v, m) }
 	return found.WithFix(*r.Remedy), !slices.ContainsFunc(unscored, isBeyondRemedy)
+}
+
+// measureWithBounds measures the team on the sample if some teammates may know those rows. Leakage can only flatter, so
+// it measures with and without their votes, and believes the less favourable result. ok is false if a teammate has not
+// predicted the sample, or none has done so fairly.
+func (r *Result) measureWithBounds(doubts map[identity.ID]compare.Mismatch) (_ team.OwnValidation, ok bool) {
+	sample := sampleOf(r.table)
+	if sample == nil {
+		return team.OwnValidation{}, false
+	}
+	without := *r
+	without.Centroids = nil
+	with := without
+	with.credibility = slices.Clone(r.credibility)
+	with.table = slices.Clone(r.table)
+	for j, m := range r.View.Voters {
+		if !r.needsCentroids(j, sample) || r.isStopped(m, doubts) {
+			continue
+		}
+		if !NeedsSample(r.View, m) || !r.anyUsable(vote.UpperBound, sample, j) {
+			return team.OwnValidation{}, false
+		}
+		with.takeAtFaceValue(j)
+	}
+	a := without.measureOwnRows(without.ownRows(), doubts)
+	b := with.measureOwnRows(with.ownRows(), doubts)
+	selfWeight := max(a.SelfWeight, b.SelfWeight)
+	ok = a.State == api.Measured && a.Rows > 0
+	if isLessFavourable(b.Worth, a.Worth) {
+		a = b
+	}
+	a.SelfWeight = selfWeight
+	return a, ok
+}
+
+// takeAtFaceValue makes a voter's votes on the table count as if it had never seen those rows. r.table and r.credibility
+// must be copies.
+func (r *Result) takeAtFaceValue(voter int) {
+	r.credibility[voter] = ""
+	for k, row := range r.table {
+		r.table[k].Votes = slices.Clone(row.Votes)
+		r.table[k].Votes[voter].Origin = vote.OtherRows
+	}
+}
+
+func isLessFavourable(a, b api.Worth) bool {
+	rank := map[string]int{api.Worse: -1, api.Better: 1}
+	if a.Verdict != b.Verdict {
+		return rank[a.Verdict] < rank[b.Verdict]
+	}
+	if a.Number {
+		return a.Together > b.Together
+	}
+	return a.Together < b.Together
 }

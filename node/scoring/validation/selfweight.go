@@ -79,6 +79,11 @@ func (r *Result) measure() team.OwnValidation {
 	doubts := r.findDoubts(r.validationSet(vote.JoinEnsemble, all, 1, r.equalFactors()))
 	from := r.withoutNeedlessMeans(doubts)
 	own := from.measureOwnRows(from.ownRows(), doubts)
+	if len(from.Centroids) > 0 {
+		if bounded, ok := r.measureWithBounds(doubts); ok {
+			own = bounded
+		}
+	}
 	if own.State != api.Measured || r.Failed && own.SelfWeight < v.OwnValidation.SelfWeight {
 		return r.keepLastResult(own)
 	}
@@ -109,12 +114,7 @@ func (r *Result) withoutNeedlessMeans(doubts map[identity.ID]compare.Mismatch) *
 	onTable.Centroids = nil
 	sample := sampleOf(r.table)
 	for j, m := range r.View.Voters {
-		hasRealRows := r.anyUsable(vote.JoinEnsemble, r.table, j)
-		if sample != nil && NeedsSample(r.View, m) {
-			hasRealRows = coversSample(sample, j, r.credibility[j])
-		}
-		needsMeans := j > 0 && r.anyUsable(vote.JoinEnsemble, r.Centroids, j) && !hasRealRows
-		if needsMeans && !r.isStopped(m, doubts) {
+		if r.needsCentroids(j, sample) && !r.isStopped(m, doubts) {
 			return r
 		}
 	}
@@ -122,6 +122,17 @@ func (r *Result) withoutNeedlessMeans(doubts map[identity.ID]compare.Mismatch) *
 		return r
 	}
 	return &onTable
+}
+
+// needsCentroids reports whether a teammate has fair votes on the centroids, but not on the real rows.
+func (r *Result) needsCentroids(voter int, sample []Row) bool {
+	if voter == 0 || !r.anyUsable(vote.JoinEnsemble, r.Centroids, voter) {
+		return false
+	}
+	if sample != nil && NeedsSample(r.View, r.View.Voters[voter]) {
+		return !coversSample(sample, voter, r.credibility[voter])
+	}
+	return !r.anyUsable(vote.JoinEnsemble, r.table, voter)
 }
 
 // measureOwnRows evaluates the team on this node's rows. It computes the extra weight of this node's own vote, the
