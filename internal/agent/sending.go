@@ -28,7 +28,11 @@ func (h *Host) applySendRows(ctx context.Context, d *draft, wanted spec) error {
 	case err == nil:
 		d.SendsRows = true
 		d.Withheld = slices.Concat(wanted.Ignore, []string{wanted.ID, wanted.Person}, d.parent.idFeatureNames(d.Model.Card()))
-		if copies := d.Table.CopiesOfTarget(); copies != nil {
+		// In about one of twenty public tables cut to 30 rows, an ordinary feature separates the classes; with 100 rows, in
+		// none. A built-in model is trained on that feature anyway, but a notebook may have made its target from it.
+		const enoughRows = 100
+		withRanges := d.parent.rows != nil || d.Table.Len() >= enoughRows
+		if copies := d.Table.CopiesOfTarget(withRanges); copies != nil {
 			d.Withheld = append(d.Withheld, copies...)
 			h.note(d, "the rows that you send lack the columns that give away the target: "+phrase.Names(copies))
 		}

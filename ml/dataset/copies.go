@@ -10,8 +10,9 @@ import (
 )
 
 // CopiesOfTarget returns the features from which the target can be read exactly: the same column in another coding or on
-// another scale, or a number that the classes are ranges of. It looks at a few thousand evenly spaced rows.
-func (t *Dataset) CopiesOfTarget() (names []string) {
+// another scale. With withRanges, that includes a number that the classes are ranges of. It looks at a few thousand
+// evenly spaced rows.
+func (t *Dataset) CopiesOfTarget(withRanges bool) (names []string) {
 	const maxRows = 5000
 	for j, column := range t.Columns {
 		var pairs []cellAndTarget
@@ -20,7 +21,7 @@ func (t *Dataset) CopiesOfTarget() (names []string) {
 				pairs = append(pairs, cellAndTarget{cell.Parsed(), t.targetNumber(row)})
 			}
 		}
-		if givesTarget(pairs, column.Text, t.Numbers != nil) {
+		if givesTarget(pairs, column.Text, t.Numbers != nil, withRanges) {
 			names = append(names, column.Name)
 		}
 	}
@@ -39,7 +40,7 @@ func (t *Dataset) targetNumber(row int) float64 {
 	return float64(t.Y[row])
 }
 
-func givesTarget(pairs []cellAndTarget, isText, isRegression bool) bool {
+func givesTarget(pairs []cellAndTarget, isText, isRegression, withRanges bool) bool {
 	targetOf := map[string]float64{}
 	var targets []float64
 	for _, p := range pairs {
@@ -63,7 +64,7 @@ func givesTarget(pairs []cellAndTarget, isText, isRegression bool) bool {
 	if isText {
 		return hasRepeats
 	}
-	return isOrderedBy(pairs, isRegression, len(counts))
+	return (isRegression || withRanges) && isOrderedBy(pairs, isRegression, len(counts))
 }
 
 // isOrderedBy reports whether sorting by a number sorts the targets, or brings the rows of each class together.

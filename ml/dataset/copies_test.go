@@ -41,8 +41,11 @@ func TestCopiesOfTargetAreFoundInAnyCoding(t *testing.T) {
 				t.Fatal(err)
 			}
 			want := map[bool]string{true: "[feature]", false: "[]"}[c.isCopy]
-			if got := fmt.Sprint(table.CopiesOfTarget()); got != want {
+			if got := fmt.Sprint(table.CopiesOfTarget(true)); got != want {
 				t.Errorf("got %s, want %s", got, want)
+			}
+			if got := table.CopiesOfTarget(false); (got != nil) != (c.isCopy && name != "the source of a rule") {
+				t.Errorf("without ranges: %v", got)
 			}
 		})
 	}
