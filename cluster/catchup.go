@@ -65,7 +65,7 @@ func (c *Cluster) offerFor(peer identity.ID) (o offer) {
 	h := c.history.of(token)
 	isKnown := c.known[peer] != nil && !c.known[peer].lastSeen.IsZero()
 	wasMember := isKnown || h.Chain.Mentions(peer)
-	if !wasMember || h.Departures.HasLeft(peer) {
+	if !wasMember || h.Departures.HasLeft(peer) || c.isBarred(peer) {
 		return o
 	}
 	var proved ledger.TokenID

@@ -185,7 +185,6 @@ func New(config Config) (*Cluster, error) {
 		return nil, err
 	}
 	c.ignoreOutdatedLinks()
-	c.settleByLink()
 	if !HasMembers(config.Folder) || !slices.ContainsFunc(config.Links, c.finder().IsForeign) {
 		c.release()
 	}

@@ -189,6 +189,9 @@ func (c *Cluster) enterTeam(peer identity.ID, theirs, before teamList, isSame bo
 			c.running.Go(func() { c.sessions.Drop(old) })
 		}
 	}
+	for _, k := range c.known {
+		k.isApart = false // this node may have joined their side
+	}
 	c.tags = theirs.Tags
 	c.forgetRefusals()
 }

@@ -27,7 +27,7 @@ type Keep struct {
 }
 
 // Remove takes a member out of the cluster. The online members get a new token, so the removed one cannot come back.
-// Remove returns the names of all that did not confirm.
+// Remove returns the names of those that had a right to the old token, and did not confirm.
 func (c *Cluster) Remove(
 	ctx context.Context, nameOrID string, keep Keep,
 ) (removed Member, unconfirmed []string, err error) {
@@ -47,11 +47,13 @@ func (c *Cluster) Remove(
 		kept.metByOthers = slices.DeleteFunc(c.metByOthers(ctx, removed.ID), isUnseen)
 	}
 	c.tellRemoved(ctx, removed.ID)
+	before := c.rights()
 	message, err := c.commitRemoval(removed, kept)
 	if message == nil {
 		return removed, nil, err
 	}
-	unconfirmed = c.askMembers(ctx, topicToken, message)
+	hadNoRight := func(m Member) bool { return !before.has(m.ID) }
+	unconfirmed = sortedNames(slices.DeleteFunc(c.askMembers(ctx, topicToken, message), hadNoRight))
 	if chain := c.sharedHistory().Chain; !chain.Removes(removed.ID) {
 		err = errors.New("another member's removal happened at the same time and took precedence: check the members and try again")
 	}
@@ -75,12 +77,13 @@ func (c *Cluster) commitRemoval(removed Member, kept keptOffline) (message []byt
 	c.mu.Lock()
 	isMutual := slices.ContainsFunc(c.removals, func(r storedRemoval) bool { return r.By == removed.ID && c.isOwnRemoval(r) })
 	c.mu.Unlock()
+	unbarred := c.settleAgainst(removed.ID)
 	_, number := c.config.Folder.Token()
 	token := c.newToken()
 	removal := c.signRemoval(removed, token, number+1)
 	change := c.rotate(token, ledger.Terms{
 		Number:    removal.Number,
-		Stays:     c.staying(removed.ID, kept),
+		Stays:     c.staying(removed.ID, kept, unbarred),
 		Removed:   []identity.ID{removed.ID},
 		WasOut:    !c.rights().has(removed.ID),
 		Statement: removal.Signed,
@@ -94,12 +97,14 @@ func (c *Cluster) commitRemoval(removed Member, kept keptOffline) (message []byt
 	return message, err
 }
 
-// staying returns the keys that a removal lists, with their names.
-func (c *Cluster) staying(removed identity.ID, kept keptOffline) map[identity.ID]string {
+// staying returns the keys that a removal lists, with their names. The unbarred ones had no way to be online.
+func (c *Cluster) staying(removed identity.ID, kept keptOffline, unbarred []identity.ID) map[identity.ID]string {
 	online, offline := c.listable()
 	members := append([]Member{c.Self()}, online...)
-	if kept.all {
-		members = append(members, offline...)
+	for _, m := range offline {
+		if kept.all || slices.Contains(unbarred, m.ID) {
+			members = append(members, m)
+		}
 	}
 	if kept.tag == c.TeamTag() { // otherwise another removal may just have locked them out
 		members = append(members, kept.metByOthers...)
@@ -134,7 +139,7 @@ func (c *Cluster) Retire(ctx context.Context, nameOrID string) (retired Member, 
 	if record := c.signDeparture(retired.ID); c.takeDepartures(record) {
 		c.sendDeparture(record)
 	}
-	return retired, c.askMembers(ctx, topicRetire, []byte(retired.ID)), nil
+	return retired, sortedNames(c.askMembers(ctx, topicRetire, []byte(retired.ID))), nil
 }
 
 func (c *Cluster) onRetire(_ context.Context, from identity.ID, id []byte) ([]byte, error) {
@@ -145,8 +150,8 @@ func (c *Cluster) onRetire(_ context.Context, from identity.ID, id []byte) ([]by
 	return nil, nil
 }
 
-// askMembers sends a message to all known members, and returns the names of those that did not confirm it within 5 s.
-func (c *Cluster) askMembers(ctx context.Context, topic string, message []byte) (unconfirmed []string) {
+// askMembers sends a message to all known members, and returns those that did not confirm it within 5 s.
+func (c *Cluster) askMembers(ctx context.Context, topic string, message []byte) (unconfirmed []Member) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	var asking sync.WaitGroup
@@ -156,21 +161,42 @@ func (c *Cluster) askMembers(ctx context.Context, topic string, message []byte) 
 			if _, err := c.sessions.Ask(ctx, m.ID, topic, message); err != nil {
 				mu.Lock()
 				defer mu.Unlock()
-				unconfirmed = append(unconfirmed, m.Name)
+				unconfirmed = append(unconfirmed, m)
 			}
 		})
 	}
 	asking.Wait()
-	slices.Sort(unconfirmed)
-	return slices.Compact(unconfirmed)
+	return unconfirmed
+}
+
+func sortedNames(members []Member) (names []string) {
+	for _, m := range members {
+		names = append(names, m.Name)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// removable returns the other members that can be removed by name.
+func (c *Cluster) removable() []Member {
+	members := c.others(wasSeen)
+	further := c.Keepable()
+	for _, d := range c.RemovalStatus().Disputes { // a teammate's removal of the remover has not settled it here
+		further = append(further, Member{ID: d.Theirs.By, Name: d.Theirs.ByName})
+	}
+	for _, m := range further {
+		if !slices.ContainsFunc(members, func(other Member) bool { return other.ID == m.ID }) {
+			members = append(members, m)
+		}
+	}
+	return members
 }
 
 // find returns the other member with this name, id or beginning of an id.
 func (c *Cluster) find(nameOrID string) (Member, error) {
 	var found []Member
 	var which []string
-	onlyListed := slices.DeleteFunc(c.Keepable(), func(m Member) bool { return c.IsKnownMember(m.ID) })
-	for _, m := range slices.Concat(c.others(wasSeen), onlyListed, []Member{c.Self()}) {
+	for _, m := range append(c.removable(), c.Self()) {
 		if m.Name == nameOrID || m.Name+" ("+m.ID.Short()+")" == nameOrID || len(nameOrID) >= 4 && strings.HasPrefix(string(m.ID), nameOrID) {
 			found = append(found, m)
 			state := "offline"

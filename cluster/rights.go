@@ -30,7 +30,8 @@ func (c *Cluster) SetLenders(signedTags func() map[identity.ID]TeamTag) { c.sign
 
 // rights decides which other members have a right to the current token. A member has one if the last removal lists
 // it, or if it has proved the token itself: in a handshake, or in a signed manifest. A former member without one is
-// locked out. A teammate's unsigned offer counts only in a team without signed removals.
+// locked out, and so is one that a Dispute bars. A teammate's unsigned offer counts only in a team without signed
+// removals.
 func (c *Cluster) rights() rights {
 	signedTags := c.signedTags()
 	c.mu.Lock()
@@ -58,6 +59,10 @@ func (c *Cluster) rights() rights {
 		case !k.NeverMet, signedTags[id] != "":
 			former = append(former, id)
 		}
+	}
+	for _, d := range h.Disputes.open() {
+		delete(r.Entitled, d.Theirs.ID)
+		former = append(former, d.Theirs.ID)
 	}
 	delete(r.Entitled, c.self)
 	r.LockedOut = slices.DeleteFunc(former, r.has)

@@ -11,11 +11,12 @@ import (
 // stage such a split with its old token. Each node reports it, and its user chooses a side.
 
 // A Dispute is a removal on the other side of a split, by a member that this node has met. Until the dispute is
-// settled, this node has no session with the removed member.
+// settled, the removed member is barred: it gets no session and no token from this node. A dispute is settled if the
+// user joins by a link with another token, or removes the remover, or if the remover joins this side.
 type Dispute struct {
 	Theirs    Removal `json:"theirs"`
-	Ours      Removal `json:"ours"`              // with which this node's side has split off
-	IsSettled bool    `json:"settled,omitempty"` // the user has joined one side, or the remover has joined this one
+	Ours      Removal `json:"ours"` // with which this node's side has split off
+	IsSettled bool    `json:"settled,omitempty"`
 }
 
 // disputes are never changed in place.
@@ -54,6 +55,12 @@ func (ds disputes) settled(remover identity.ID) disputes {
 // c.tokenMu.
 func (c *Cluster) noteSplit(fork ledger.Fork) {
 	head := fork.Theirs.Head()
+	rival := head // the author of a later rotation may be on this side by now
+	for _, r := range fork.Theirs {
+		if !fork.Ours.Head().Lists(r.Author) {
+			rival = r
+		}
+	}
 	ours := Removal{ByName: authorName(fork.Ours[0]), Name: "a member"} // a merge has no statement
 	if removals := c.removalsIn(fork.Ours); removals != nil {
 		ours = removals[0].Removal
@@ -61,7 +68,7 @@ func (c *Cluster) noteSplit(fork ledger.Fork) {
 	theirs := c.removalsIn(fork.Theirs)
 	r := c.rights()
 	c.mu.Lock()
-	c.history.Conflict = Conflict{By: head.Author, ByName: authorName(head), IsSplit: true}
+	c.history.Conflict = Conflict{By: rival.Author, ByName: authorName(rival), IsSplit: true}
 	for _, removal := range theirs {
 		if r.has(removal.ID) && !head.Lists(removal.ID) && c.isDisputable(removal, fork) {
 			c.history.Disputes = c.history.Disputes.with(Dispute{Theirs: removal.Removal, Ours: ours})
@@ -88,14 +95,23 @@ func (c *Cluster) isDisputable(r storedRemoval, fork ledger.Fork) bool {
 	return !hasRemoverChangedSides && !hasUserChangedSides
 }
 
-// settleByLink ends the disputes of a node that starts with the current link of its own side. Any other token ends
-// them in history.of. Call it before the first session.
-func (c *Cluster) settleByLink() {
-	own, _ := c.config.Folder.Token()
-	isOwn := func(link identity.Link) bool { return link.Token != nil && *link.Token == own }
-	if slices.ContainsFunc(c.config.Links, isOwn) && !c.removalStatus().IsBehind {
-		c.history.Disputes = c.history.Disputes.settled("")
+// settleAgainst ends the disputes of a remover that the user removes. It returns the members that were barred.
+func (c *Cluster) settleAgainst(remover identity.ID) (barred []identity.ID) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, d := range c.removalStatus().Disputes {
+		if d.Theirs.By == remover {
+			barred = append(barred, d.Theirs.ID)
+		}
 	}
+	c.history.Disputes = c.history.Disputes.settled(remover)
+	return barred
+}
+
+// HasMemberApart reports whether a member of this node's team is known to be on another side.
+func (c *Cluster) HasMemberApart() bool {
+	isApart := func(_ *Member, k *peerState, _ bool) bool { return k.isApart && !k.lastSeen.IsZero() }
+	return len(c.others(isApart)) > 0
 }
 
 // noteOtherToken is called for a peer whose token no record relates to this node's. If both have the same number, they

@@ -62,26 +62,39 @@ func (n *Node) conflictNotes() (notes []string) {
 
 // splitNote says how the team has split, or returns "".
 func (n *Node) splitNote() string {
-	const remedy = "To reunite it, one side joins by the other's link"
+	const lockout = "%s and a member on this side have locked each other out"
+	const remedy = "one side joins by the other's link"
 	status := n.cluster.RemovalStatus()
 	rivals := n.cluster.Rivals()
 	switch {
 	case len(status.Disputes) > 0:
-		var barred []string
-		for _, d := range status.Disputes {
-			barred = append(barred, d.Theirs.Name)
-		}
-		const text = "the team has split: %s removed %s, and %s removed %s. " +
-			"This node sends nothing to %s until you join by the link of one side"
-		d := status.Disputes[0]
-		return fmt.Sprintf(text, d.Theirs.ByName, d.Theirs.Name, d.Ours.ByName, d.Ours.Name, phrase.First(barred, 3))
-	case status.Conflict.IsSplit:
-		const text = "the team has split: %s and a member on this side have locked each other out. %s"
-		return fmt.Sprintf(text, status.Conflict.ByName, remedy)
+		return disputeNote(status)
+	case status.Conflict.IsSplit && n.cluster.HasMemberApart():
+		return fmt.Sprintf("the team has split: "+lockout+". To reunite it, %s", status.Conflict.ByName, remedy)
 	case rivals != nil:
-		return fmt.Sprintf("the team has split: %s followed a different removal. %s", phrase.First(rivals, 3), remedy)
+		const text = "the team may have split: %s followed a different removal, or joined another team. " +
+			"After a split, %s"
+		return fmt.Sprintf(text, phrase.First(rivals, 3), remedy)
+	case status.Conflict.IsSplit: // no member is known to be missing, and the other link would let a removed one in
+		return fmt.Sprintf(lockout, status.Conflict.ByName)
 	}
 	return ""
+}
+
+// disputeNote names the removals of the first open dispute, and the ways to settle it.
+func disputeNote(status cluster.RemovalStatus) string {
+	var barred []string
+	for _, d := range status.Disputes {
+		barred = append(barred, d.Theirs.Name)
+	}
+	const text = "the team has split: %s removed %s, and %s removed %s. This node sends nothing to %s. " +
+		"To change sides, join by the link of %[1]s"
+	d := status.Disputes[0]
+	note := fmt.Sprintf(text, d.Theirs.ByName, d.Theirs.Name, d.Ours.ByName, d.Ours.Name, phrase.First(barred, 3))
+	if status.IsBehind { // it cannot remove anybody
+		return note
+	}
+	return note + ". To stay, remove " + d.Theirs.ByName
 }
 
 // adminNotes warns of members that may not follow this node when somebody is removed.

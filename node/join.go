@@ -163,7 +163,7 @@ func (n *Node) joinProblem(here []string) error {
 		if isRefused || errors.Is(m.Problem, session.ErrNewer) {
 			if admin := n.cluster.Admin(); !admin.IsPresent {
 				const why = "your team has a new join link, perhaps because a member was removed"
-				return lockedOut(why, cmp.Or(admin.Name, m.Name), m.Problem)
+				return n.lockedOut(why, cmp.Or(admin.Name, m.Name), m.Problem)
 			}
 		}
 		if errors.Is(m.Problem, session.ErrFull) && isAlone {
@@ -182,12 +182,12 @@ func (n *Node) hidesLockout(problem error) bool {
 // provenLockout returns an error if this node knows of a removal that has replaced its token.
 func (n *Node) provenLockout() error {
 	if remover := n.cluster.RemovedBy(); remover != "" {
-		return lockedOut(remover+" has removed this node, so your team has a new join link", remover, session.ErrNewer)
+		return n.lockedOut(remover+" has removed this node, so your team has a new join link", remover, session.ErrNewer)
 	}
 	switch s := n.cluster.RemovalStatus(); {
 	case s.IsLockedOut:
 		const why = "your team has a new join link, because a member was removed while this node was offline"
-		return lockedOut(why, s.Remover, session.ErrNewer)
+		return n.lockedOut(why, s.Remover, session.ErrNewer)
 	case s.IsBehind:
 		const text = "%s has removed a member, and no teammate with the new join link is online yet.%s"
 		return fmt.Errorf(text, s.Remover, KeepsTrying)
@@ -195,8 +195,12 @@ func (n *Node) provenLockout() error {
 	return nil
 }
 
-// lockedOut says whom to ask for the team's new link.
-func lockedOut(why, name string, err error) error {
+// lockedOut says whom to ask for the team's new link. In a dispute, that may be a removed member, so disputeNote
+// gives the advice instead.
+func (n *Node) lockedOut(why, name string, err error) error {
+	if len(n.cluster.RemovalStatus().Disputes) > 0 {
+		return joinError{why + ".", err}
+	}
 	return joinError{fmt.Sprintf(`%s. Ask %s for it: "caucus invite" prints it there.`, why, name), err}
 }
 

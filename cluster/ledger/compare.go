@@ -60,7 +60,7 @@ func (f Fork) verdict() Verdict {
 	}
 	counted := f.Counted()
 	switch {
-	case len(counted.Ours) < len(f.Ours) && len(counted.Theirs) < len(f.Theirs):
+	case f.isSplit(), f.origin().isSplit():
 		return Split
 	case len(counted.Theirs) == 0:
 		return Keep
@@ -68,6 +68,28 @@ func (f Fork) verdict() Verdict {
 		return Yield
 	}
 	return Merge
+}
+
+// isSplit reports whether each branch ends with a rotation that does not count for the other.
+func (f Fork) isSplit() bool {
+	counted := f.Counted()
+	return len(counted.Ours) < len(f.Ours) && len(counted.Theirs) < len(f.Theirs)
+}
+
+// origin cuts each branch where it locks out the first author of the other, who sees no more of it. If that is a
+// split, no later removal ends it: the sides would disagree, and members would be taken from the side of their choice.
+func (f Fork) origin() Fork {
+	return Fork{Ours: f.Ours.untilLockout(f.Theirs[0].Author), Theirs: f.Theirs.untilLockout(f.Ours[0].Author)}
+}
+
+// untilLockout cuts a chain after the first rotation that does not list a key.
+func (c Chain) untilLockout(id identity.ID) Chain {
+	for i, r := range c {
+		if !r.Lists(id) {
+			return c[:i+1]
+		}
+	}
+	return c
 }
 
 // includes reports whether a branch has merged all removals of the other, by an author whom the other lists.

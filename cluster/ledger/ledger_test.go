@@ -79,6 +79,24 @@ func TestCompare(t *testing.T) {
 			}
 		})
 	}
+	t.Run("no later removal ends a split, whatever a side sees of it", func(t *testing.T) {
+		omitsA := first.remove("c", "d", "bce")
+		for name, theirs := range map[string]branch{
+			"of a third member":      omitsA.remove("b", "e", "bc"),
+			"of the removed member":  omitsA.remove("b", "c", "be"),
+			"of the remover":         omitsA.remove("b", "a", "bce"),
+			"after a later lockout":  byC.remove("c", "a", "bce").remove("b", "e", "bc"),
+			"after a new key's turn": first.remove("x", "d", "bex").remove("b", "e", "bx"),
+		} {
+			visible := branch{chain: theirs.chain.VisibleTo(keyOf("a").ID(), IDOf(first.token))}
+			for _, ours := range []branch{withoutC, withoutC.remove("b", "d", "abe")} {
+				got := []Verdict{ours.judge(theirs), theirs.judge(ours), ours.judge(visible)}
+				if !slices.Equal(got, []Verdict{Split, Split, Split}) {
+					t.Errorf("%s: got the verdicts %v", name, got)
+				}
+			}
+		}
+	})
 	t.Run("one of two merges wins", func(t *testing.T) {
 		other := withoutC.merge("e", withoutD)
 		got := []Verdict{merged.judge(other), other.judge(merged)}

@@ -117,7 +117,7 @@ func TestConcurrentRemovalByAnEarlierReleaseIsReportedAsASplit(t *testing.T) {
 		waitFor(t, "doctor reports the split from "+otherSide, func() bool {
 			findings, _ := n.Doctor(t.Context())
 			return slices.ContainsFunc(findings, func(f api.Finding) bool {
-				return !f.OK && strings.HasPrefix(f.What, "the team has split: "+otherSide)
+				return !f.OK && strings.HasPrefix(f.What, "the team may have split: "+otherSide)
 			})
 		})
 	}

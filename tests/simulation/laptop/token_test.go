@@ -181,10 +181,17 @@ func TestNodeSendsNothingToAMemberThatTheOtherSideHasRemoved(t *testing.T) {
 			ana.Stop()
 			removeKeeping(t, cy, "ana", "bo")
 		}},
-		"until its user joins this side": {isWithCy: true, then: func(t *simulation.T, _, bo, cy *laptop.Laptop) {
+		"after a start with the link of this side": {then: func(t *simulation.T, _, bo, cy *laptop.Laptop) {
 			mustServe(t, bo, "--join", membersOf(t, cy).JoinLink)
+		}},
+		"until its user removes the remover": {isWithCy: true, then: func(t *simulation.T, _, bo, _ *laptop.Laptop) {
+			mustRemove(t, bo, "ana")
 			time.Sleep(time.Minute)
 			resume(t, bo)
+		}},
+		"until its user repeats that removal": {isWithCy: true, then: func(t *simulation.T, _, bo, cy *laptop.Laptop) {
+			removeKeeping(t, cy, "ana", "bo")
+			mustRemove(t, bo, "ana")
 		}},
 		"until the remover joins this side": {isWithCy: true, then: func(t *simulation.T, ana, _, cy *laptop.Laptop) {
 			mustServe(t, ana, "--join", membersOf(t, cy).JoinLink)
@@ -212,8 +219,105 @@ func TestJoiningTheRemoversSideEndsASplit(t *testing.T) {
 		time.Sleep(time.Minute)
 		expectVoteOf(t, bo, "ana", true)
 		expectVoteOf(t, bo, "cy", false)
-		if notes := fmt.Sprint(membersOf(t, bo).AdminNotes); strings.Contains(notes, "sends nothing") {
-			t.Errorf("bo is told: %s", notes)
+		for _, l := range []*laptop.Laptop{ana, bo} {
+			expectNotTold(t, l, "split")
+			expectNotTold(t, l, "link")
+		}
+	})
+}
+
+func expectNotTold(t *simulation.T, l *laptop.Laptop, text string) {
+	t.Helper()
+	team := membersOf(t, l)
+	if notes := fmt.Sprint(team.AdminNotes, team.JoinProblem); strings.Contains(notes, text) {
+		t.Errorf("%s is told: %s", l.Name, notes)
+	}
+}
+
+func TestRemovalDuringASplitDoesNotKeepTheBarredMember(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		_, bo, cy := splitTeam(t)
+		invite(t, bo, "ed") // he has never met ana, so he vouches for cy
+		invite(t, bo, "fay")
+		removeKeeping(t, bo, "fay")
+		expectToken(t, cy, bo, false)
+	})
+}
+
+func TestNodePassesNoTokenToABarredMember(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		_, bo, cy := splitTeam(t)
+		ed := invite(t, bo, "ed")
+		invite(t, bo, "fay").Stop()
+		cy.Stop()
+		removeKeeping(t, ed, "fay", "cy")
+		ed.Stop()
+		resume(t, cy)
+		expectToken(t, cy, bo, false)
+	})
+}
+
+func TestUserStaysOnTheSideOfHisLink(t *testing.T) {
+	for _, removed := range []string{"fay", "cy", "ana"} {
+		simulation.RunCase(t, "after removing "+removed, func(t *simulation.T) {
+			ana, bo, _ := splitTeam(t)
+			invite(t, bo, "ed") // he stays behind, and offers bo the token of that side
+			invite(t, bo, "fay")
+			mustRemove(t, bo, removed)
+			time.Sleep(time.Minute)
+			mustServe(t, bo, "--join", membersOf(t, ana).JoinLink)
+			time.Sleep(6 * time.Minute)
+			expectToken(t, bo, ana, true)
+			expectVoteOf(t, bo, "ana", true)
+			expectVoteOf(t, bo, "cy", false)
+		})
+	}
+}
+
+func TestLockedOutNodeIsNotSentToTheBarredMember(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		team := newTeam(t, "ana", "bo", "cy", "di")
+		ana, bo, cy := team[0], team[1], team[2]
+		for _, l := range team[1:] {
+			l.Stop()
+		}
+		removeKeeping(t, ana, "cy", "bo", "di")
+		ana.Stop()
+		resume(t, cy)
+		mustRemove(t, cy, "di")
+		resume(t, bo)
+		resume(t, ana)
+		expectText(t, membersOf(t, bo).AdminNotes, "join by the link of ana")
+		expectNotTold(t, bo, "Ask cy")
+		expectNotTold(t, bo, "remove ana")
+	})
+}
+
+func TestMoveToAnotherTeamIsNotCalledASplit(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		team := newTeam(t, "ana", "bo", "cy")
+		ana, bo := team[0], team[1]
+		pia := join(t, "pia", nil)
+		invite(t, pia, "qu")
+		mustRemove(t, ana, "cy")
+		mustRemove(t, pia, "qu")
+		ana.Stop()
+		mustServe(t, bo, "--join", membersOf(t, pia).JoinLink)
+		resume(t, ana)
+		expectNotTold(t, ana, "has split")
+	})
+}
+
+func TestRemovalNamesNoLockedOutMemberAsUnconfirmed(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		team := newTeam(t, "ana", "bo", "cy", "di", "ed")
+		ana := team[0]
+		team[1].Stop()
+		mustRemove(t, ana, "cy")
+		team[4].Stop()
+		reply, err := ana.API().Remove(t.Context(), "di")
+		if err != nil || !slices.Equal(reply.Unconfirmed, []string{"ed"}) {
+			t.Errorf("got %q, %v", reply.Unconfirmed, err)
 		}
 	})
 }
