@@ -171,8 +171,9 @@ func (c *Cluster) tryLinks(ctx context.Context, w *wanted) (result JoinState) {
 		if err == nil {
 			err = c.tryLink(ctx, link, searches)
 		}
+		leadsToBarred := errors.Is(err, session.ErrNotAdmitted) && len(c.RemovalStatus().Disputes) > 0
 		switch {
-		case err == nil, c.IsInTeamOf(link), c.isCatchingUp(link):
+		case err == nil, c.IsInTeamOf(link), c.isCatchingUp(link), leadsToBarred:
 			return JoinState{}
 		case errors.Is(err, session.ErrSelf):
 			isFirst = true

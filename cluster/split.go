@@ -108,10 +108,10 @@ func (c *Cluster) settleAgainst(remover identity.ID) (barred []identity.ID) {
 	return barred
 }
 
-// HasMemberApart reports whether a member of this node's team is known to be on another side.
-func (c *Cluster) HasMemberApart() bool {
+// MembersApart returns the names of the members of this node's team that are known to be on another side.
+func (c *Cluster) MembersApart() []string {
 	isApart := func(_ *Member, k *peerState, _ bool) bool { return k.isApart && !k.lastSeen.IsZero() }
-	return len(c.others(isApart)) > 0
+	return sortedNames(c.others(isApart))
 }
 
 // noteOtherToken is called for a peer whose token no record relates to this node's. If both have the same number, they

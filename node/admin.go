@@ -63,19 +63,20 @@ func (n *Node) conflictNotes() (notes []string) {
 // splitNote says how the team has split, or returns "".
 func (n *Node) splitNote() string {
 	const lockout = "%s and a member on this side have locked each other out"
-	const remedy = "one side joins by the other's link"
 	status := n.cluster.RemovalStatus()
+	apart := n.cluster.MembersApart()
 	rivals := n.cluster.Rivals()
 	switch {
 	case len(status.Disputes) > 0:
 		return disputeNote(status)
-	case status.Conflict.IsSplit && n.cluster.HasMemberApart():
-		return fmt.Sprintf("the team has split: "+lockout+". To reunite it, %s", status.Conflict.ByName, remedy)
+	case status.Conflict.IsSplit && apart != nil: // the other side's link could let a removed member in
+		const text = "the team has split: " + lockout + ". This node's link brings back %s"
+		return fmt.Sprintf(text, status.Conflict.ByName, phrase.First(apart, 3))
 	case rivals != nil:
 		const text = "the team may have split: %s followed a different removal, or joined another team. " +
-			"After a split, %s"
-		return fmt.Sprintf(text, phrase.First(rivals, 3), remedy)
-	case status.Conflict.IsSplit: // no member is known to be missing, and the other link would let a removed one in
+			"After a split, one side joins by the other's link"
+		return fmt.Sprintf(text, phrase.First(rivals, 3))
+	case status.Conflict.IsSplit:
 		return fmt.Sprintf(lockout, status.Conflict.ByName)
 	}
 	return ""

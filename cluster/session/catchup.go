@@ -30,10 +30,10 @@ type Membership interface {
 
 const maxOfferBytes = 192 << 10
 
-var (
-	errCaughtUp    = errors.New("the team's token has just changed")
-	errNotAdmitted = errors.New("a removal has separated the two nodes")
-)
+var errCaughtUp = errors.New("the team's token has just changed")
+
+// ErrNotAdmitted is returned for a peer that has this node's token, if Membership.Admits refuses it.
+var ErrNotAdmitted = errors.New("a removal has separated the two nodes")
 
 // CatchesUp reports whether a peer is connected, and its release exchanges offers.
 func (m *Manager) CatchesUp(peer identity.ID) bool {

@@ -228,7 +228,7 @@ func (m *Manager) verify(s *session, theirs *x509.Certificate) error {
 	case isUnexpected && (s.via != "" || m.session(peer) != nil):
 		return errors.New("another node responded, which is already connected")
 	case !m.admits(s, peer):
-		return errNotAdmitted
+		return ErrNotAdmitted
 	}
 	if s.mismatch != nil && !m.canCatchUp(s, peer, theirs) {
 		if s.dialled && peer == s.peer && m.config.Membership != nil {

@@ -242,7 +242,7 @@ func (m *Manager) add(s *session) error {
 		return ErrToken // the token changed during the handshake
 	}
 	if !m.admits(s, s.peer) {
-		return errNotAdmitted
+		return ErrNotAdmitted
 	}
 	stillOpen := slices.DeleteFunc(slices.Clone(others), (*session).IsClosed)
 	all := append([]*session{s}, stillOpen...)

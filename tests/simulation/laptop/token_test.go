@@ -183,6 +183,8 @@ func TestNodeSendsNothingToAMemberThatTheOtherSideHasRemoved(t *testing.T) {
 		}},
 		"after a start with the link of this side": {then: func(t *simulation.T, _, bo, cy *laptop.Laptop) {
 			mustServe(t, bo, "--join", membersOf(t, cy).JoinLink)
+			time.Sleep(time.Minute)
+			expectNotTold(t, bo, "Is that node running?")
 		}},
 		"until its user removes the remover": {isWithCy: true, then: func(t *simulation.T, _, bo, _ *laptop.Laptop) {
 			mustRemove(t, bo, "ana")
