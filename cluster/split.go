@@ -108,9 +108,10 @@ func (c *Cluster) settleAgainst(remover identity.ID) (barred []identity.ID) {
 	return barred
 }
 
-// MembersApart returns the names of the members of this node's team that are known to be on another side.
+// MembersApart returns the names of the members that have a right to this node's token, but are on another side.
 func (c *Cluster) MembersApart() []string {
-	isApart := func(_ *Member, k *peerState, _ bool) bool { return k.isApart && !k.lastSeen.IsZero() }
+	r := c.rights()
+	isApart := func(m *Member, k *peerState, _ bool) bool { return k.isApart && r.has(m.ID) }
 	return sortedNames(c.others(isApart))
 }
 

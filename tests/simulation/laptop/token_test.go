@@ -270,6 +270,7 @@ func TestUserStaysOnTheSideOfHisLink(t *testing.T) {
 			mustServe(t, bo, "--join", membersOf(t, ana).JoinLink)
 			time.Sleep(6 * time.Minute)
 			expectToken(t, bo, ana, true)
+			expectNotTold(t, bo, "link")
 			expectVoteOf(t, bo, "ana", true)
 			expectVoteOf(t, bo, "cy", false)
 		})
