@@ -62,26 +62,40 @@ func (n *Node) conflictNotes() (notes []string) {
 
 // splitNote says how the team has split, or returns "".
 func (n *Node) splitNote() string {
-	const remedy = "To reunite it, one side joins by the other's link"
+	const lockout = "%s and a member on this side have locked each other out"
 	status := n.cluster.RemovalStatus()
+	apart := n.cluster.MembersApart()
 	rivals := n.cluster.Rivals()
 	switch {
 	case len(status.Disputes) > 0:
-		var barred []string
-		for _, d := range status.Disputes {
-			barred = append(barred, d.Theirs.Name)
-		}
-		const text = "the team has split: %s removed %s, and %s removed %s. " +
-			"This node sends nothing to %s until you join by the link of one side"
-		d := status.Disputes[0]
-		return fmt.Sprintf(text, d.Theirs.ByName, d.Theirs.Name, d.Ours.ByName, d.Ours.Name, phrase.First(barred, 3))
-	case status.Conflict.IsSplit:
-		const text = "the team has split: %s and a member on this side have locked each other out. %s"
-		return fmt.Sprintf(text, status.Conflict.ByName, remedy)
+		return disputeNote(status)
+	case status.Conflict.IsSplit && apart != nil: // the other side's link could let a removed member in
+		const text = "the team has split: " + lockout + ". This node's link brings back %s"
+		return fmt.Sprintf(text, status.Conflict.ByName, phrase.First(apart, 3))
 	case rivals != nil:
-		return fmt.Sprintf("the team has split: %s followed a different removal. %s", phrase.First(rivals, 3), remedy)
+		const text = "the team may have split: %s followed a different removal, or joined another team. " +
+			"After a split, one side joins by the other's link"
+		return fmt.Sprintf(text, phrase.First(rivals, 3))
+	case status.Conflict.IsSplit:
+		return fmt.Sprintf(lockout, status.Conflict.ByName)
 	}
 	return ""
+}
+
+// disputeNote names the removals of the first open dispute, and the ways to settle it.
+func disputeNote(status cluster.RemovalStatus) string {
+	var barred []string
+	for _, d := range status.Disputes {
+		barred = append(barred, d.Theirs.Name)
+	}
+	const text = "the team has split: %s removed %s, and %s removed %s. This node sends nothing to %s. " +
+		"To change sides, join by the link of %[1]s"
+	d := status.Disputes[0]
+	note := fmt.Sprintf(text, d.Theirs.ByName, d.Theirs.Name, d.Ours.ByName, d.Ours.Name, phrase.First(barred, 3))
+	if status.IsBehind { // it cannot remove anybody
+		return note
+	}
+	return note + ". To stay, remove " + d.Theirs.ByName
 }
 
 // adminNotes warns of members that may not follow this node when somebody is removed.
