@@ -92,7 +92,8 @@ func main() {
 		t := &table{name: parts[0], owners: ownersOf(teams.Read(file, "answer"), *alike)}
 		for seed := range uint64(splits) {
 			log.Printf("%s, split %d", t.name, seed+1)
-			t.measure(teams.Setup{Kinds: []string{"auto"}, As: parts[1], Lend: *lend, SendRows: *send}, *mail, seed, *maxRows, v)
+			setup := teams.Setup{Kinds: []string{"auto"}, As: parts[1], Lend: *lend, SendRows: *send}
+			t.measure(setup, *mail, seed, *maxRows, v)
 		}
 		tables = append(tables, t)
 	}

@@ -27,7 +27,8 @@ func (h *Host) applySendRows(ctx context.Context, d *draft, wanted spec) error {
 	switch {
 	case err == nil:
 		d.SendsRows = true
-		d.Withheld = slices.Concat(wanted.Ignore, []string{wanted.ID, wanted.Person}, d.parent.idFeatureNames(d.Model.Card()))
+		ids := append(d.parent.idFeatureNames(d.Model.Card()), wanted.ID, wanted.Person)
+		d.Withheld = slices.Concat(wanted.Ignore, ids)
 		// In about one of twenty public tables cut to 30 rows, an ordinary feature separates the classes; with 100 rows, in
 		// none. A built-in model is trained on that feature anyway, but a notebook may have made its target from it.
 		const enoughRows = 100

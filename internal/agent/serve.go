@@ -104,7 +104,7 @@ func (h *Host) serve(ctx context.Context, c Command, given node.Config) error {
 	return r.run(ctx, d)
 }
 
-// showWhatLeaves tells the user whether teammates get a copy of the model or rows, and warns about rare labels that they will see.
+// showWhatLeaves tells the user whether teammates get rows or a copy of the model, and which rare labels they will see.
 func (h *Host) showWhatLeaves(config node.Config) {
 	couldLend := ml.IsBuiltIn(config.Model) && ml.PropertiesOf(config.Model).Lendable
 	switch {

@@ -117,7 +117,8 @@ var (
 	Better      = hint("better", "The ensemble beats your model on your rows.")
 	Worse       = warning("worse", "The ensemble is worse than your model on your rows{{with .way}}: its predictions of {{$.target}} are {{.}} than yours{{end}}.")
 	CannotTell  = hint("cannot_tell", "It is not clear yet whether the ensemble beats your model on your rows.")
-	OnCentroids = hint("on_centroids", "{{list .members}} {{if .sent}}cannot be scored reliably on your rows, so the weights rest on centroids"+
+	OnCentroids = hint("on_centroids", "{{list .members}} "+
+		"{{if .sent}}cannot be scored reliably on your rows, so the weights rest on centroids"+
 		"{{else}}can be scored only on centroids, which may mislead the weights{{end}}.")
 	Choice = hint("choice", "The weights suit rows like your own.")
 )

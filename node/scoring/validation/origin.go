@@ -52,7 +52,7 @@ func OriginOf(m *team.Member, claimed vote.Origin, isOwnRow bool) vote.Origin {
 // predict the mean of each row's cluster instead, or their effect on this node's predictions would be unknown. Voters
 // that fail their own check are left out: lowerLeaks mutes them.
 //
-// The sample replaces the centroids only if it does so for all. Votes on the one cannot be combined with votes on the other.
+// The sample replaces the centroids only if it does so for all, since votes on the two cannot be combined.
 func (e *Evidence) NeedsCentroids() map[*team.Member]bool {
 	needs, credibility := map[*team.Member]bool{}, e.review(nil)
 	sample, isCovered := sampleOf(e.Table), true

@@ -59,8 +59,8 @@ func coversSample(sample []Row, voter int, credibility Credibility) bool {
 	return 2*fair > len(sample)
 }
 
-// onlyOnCentroids names the teammates that keep this node from measuring the ensemble on real rows, with the remedy if
-// that works for all of them. ok is false if there are none, or the user can do nothing and expects nothing.
+// onlyOnCentroids names the teammates that keep this node from measuring the ensemble on real rows, with the remedy.
+// ok is false if there are none, or if the remedy would give no verdict.
 func (r *Result) onlyOnCentroids() (_ note.Note, ok bool) {
 	v, sample := r.View, sampleOf(r.Table)
 	var unscored []*team.Member
@@ -76,8 +76,10 @@ func (r *Result) onlyOnCentroids() (_ note.Note, ok bool) {
 	if names == nil || r.Remedy == nil {
 		return found, names != nil
 	}
-	isBeyondRemedy := func(m *team.Member) bool { return OriginOnTrainingRows(m) != vote.OtherRows || !NeedsSample(v, m) }
-	return found.WithFix(*r.Remedy), !slices.ContainsFunc(unscored, isBeyondRemedy)
+	getsNoRows := func(m *team.Member) bool { return !NeedsSample(v, m) }
+	hasKnownTable := func(m *team.Member) bool { return OriginOnTrainingRows(m) == vote.OtherRows }
+	wouldWork := !slices.ContainsFunc(unscored, getsNoRows) && slices.ContainsFunc(unscored, hasKnownTable)
+	return found.WithFix(*r.Remedy), wouldWork
 }
 
 // measureWithBounds measures the team on the sample if some teammates may know those rows. Leakage can only flatter, so
