@@ -53,3 +53,15 @@ func TestAKeptMemberReturnsDuringTheRemoval(t *testing.T) {
 		ed expels bo keeping
 	`)
 }
+
+func TestTheSecondOfTwoRemovalsReplacesTheTokenOfTheFirst(t *testing.T) {
+	play(t, `
+		ana resumes
+		bo follows ana
+		cy follows bo
+		di follows bo
+		ed follows di
+		flo follows ed
+		flo races flo bo di
+	`)
+}

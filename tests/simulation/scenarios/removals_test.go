@@ -56,15 +56,23 @@ func (s *scenario) removeMember(p, victim *person, keepOffline bool) ([]removal,
 		wasUnknown := func(name string) bool { return !knows(before, s.person(name)) }
 		r.listed = append(r.listed, slices.DeleteFunc(online(after), wasUnknown)...)
 	}
-	r.listed = slices.DeleteFunc(r.listed, func(name string) bool {
-		return name == victim.Name || !s.hasRightTo(s.person(name), r.replaced)
-	})
+	if s.isRacing { // the rights may depend on the other removal
+		return []removal{r}, err
+	}
+	r.listed = s.rightlyListed(r)
 	for _, other := range met {
-		if keepOffline && !r.isVoid && !s.isRacing && !slices.Contains(r.listed, other.Name) {
+		if keepOffline && !r.isVoid && !slices.Contains(r.listed, other.Name) {
 			s.broken("a removal locks out a member that it should keep", "%s omits %s", p.Name, other.Name)
 		}
 	}
 	return []removal{r}, err
+}
+
+// rightlyListed returns the members of a removal's list that had a right to the token that it replaced.
+func (s *scenario) rightlyListed(r removal) []string {
+	return slices.DeleteFunc(r.listed, func(name string) bool {
+		return name == r.victim.Name || !s.hasRightTo(s.person(name), r.replaced)
+	})
 }
 
 // race makes two removals at the same moment: "ana races bo cy di" lets ana remove cy, and bo remove di.
@@ -79,7 +87,14 @@ func (s *scenario) race(p *person, words []string) {
 	}
 	removing.Wait()
 	s.isRacing = false
-	s.removals = slices.Concat(s.removals, made[0], made[1])
+	both := slices.Concat(made[0], made[1])
+	if len(both) == 2 && !p.had[both[0].replaced] { // the first has replaced the token of the second
+		slices.Reverse(both)
+	}
+	for _, r := range both {
+		r.listed = s.rightlyListed(r)
+		s.removals = append(s.removals, r)
+	}
 	time.Sleep(10 * time.Second)
 }
 
