@@ -437,3 +437,13 @@ func TestARequestDuringAFailingDialStillReconnects(t *testing.T) {
 		ana clicks model=linear lend=true
 	`)
 }
+
+func TestAKilledJoinLeavesItsQuestionToTheNextStart(t *testing.T) {
+	play(t, `
+		ana types data=own hand-out=true lend=true
+		ana crashes-at 3
+		ana types hand-out=false join=nowhere
+		ana types
+		all calm
+	`)
+}
