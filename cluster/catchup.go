@@ -112,7 +112,7 @@ func (c *Cluster) applyOffer(from identity.ID, theirs offer) (ledger.Verdict, er
 	c.mu.Unlock()
 	verdict, fork := ledger.Compare(ours, ledger.IDOf(own), theirs.Chain)
 	if pinned != nil && verdict != ledger.Keep {
-		if r, found := c.findUnauthorised(fork.Theirs, pinned.ID); found {
+		if r, found := c.findUnauthorised(fork, pinned.ID); found {
 			c.refuse(from, c.removalsIn(ledger.Chain{r})...)
 			return verdict, NotAdminError{pinned.Name}
 		}
@@ -136,8 +136,8 @@ func (c *Cluster) applyOffer(from identity.ID, theirs offer) (ledger.Verdict, er
 	return verdict, nil
 }
 
-// findUnauthorised returns the first rotation by another key than the administrator's, unless it has her resignation.
-func (c *Cluster) findUnauthorised(chain ledger.Chain, admin identity.ID) (_ ledger.Rotation, found bool) {
+// findUnauthorised returns the peer's first rotation that the administrator has neither made nor resigned before.
+func (c *Cluster) findUnauthorised(fork ledger.Fork, admin identity.ID) (_ ledger.Rotation, found bool) {
 	var seals []string
 	c.mu.Lock()
 	for _, tag := range c.teamTags() {
@@ -147,10 +147,16 @@ func (c *Cluster) findUnauthorised(chain ledger.Chain, admin identity.ID) (_ led
 		seals = append(seals, r.Seal)
 	}
 	c.mu.Unlock()
-	for _, r := range chain {
+	hasResignation := func(r ledger.Rotation) bool {
 		author, text, err := identity.Verify(r.Resignation)
 		isOfTeam := slices.ContainsFunc(seals, func(seal string) bool { return string(text) == resignationMagic+seal })
-		if err == nil && author == admin && isOfTeam {
+		return err == nil && author == admin && isOfTeam
+	}
+	if slices.ContainsFunc(fork.Common, hasResignation) { // a node that is behind still has the administrator's token
+		return ledger.Rotation{}, false
+	}
+	for _, r := range fork.Theirs {
+		if hasResignation(r) {
 			break
 		}
 		if r.Author != admin {

@@ -101,7 +101,7 @@ func (c *Cluster) inheritChain(chain ledger.Chain) {
 	if hasChain || !chain.IsValid() || chain.Head().Token != ledger.IDOf(token) {
 		return
 	}
-	if _, found := c.findUnauthorised(chain, admin); found && admin != "" {
+	if _, found := c.findUnauthorised(ledger.Fork{Theirs: chain}, admin); found && admin != "" {
 		return
 	}
 	c.mu.Lock()

@@ -65,3 +65,25 @@ func TestTheSecondOfTwoRemovalsReplacesTheTokenOfTheFirst(t *testing.T) {
 		flo races flo bo di
 	`)
 }
+
+func TestASleeperHearsOfAResignationAndALaterRemovalSeparately(t *testing.T) {
+	play(t, `
+		ana founds
+		bo follows ana
+		cy follows ana
+		di follows ana
+		ed follows ana
+		all wait 30s
+		ed stops
+		ana quits
+		all wait 30s
+		bo expels cy keeping
+		all wait 30s
+		cy moves-to 1
+		bo expels di keeping
+		ed moves-to 1
+		ed resumes
+		all wait 30s
+		all heal
+	`)
+}
