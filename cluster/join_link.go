@@ -49,13 +49,15 @@ func (f Finder) isOutdated(link identity.Link) bool { return IsOutdated(f.Folder
 
 // IsRejoining reports whether the node has members, and all links are those of their team. It then needs none of them.
 func (f Finder) IsRejoining(links []identity.Link) bool {
-	mayLeadAway := func(link identity.Link) bool {
-		if link.Token == nil {
-			return f.TokenFile == nil || f.newerToken() != nil
-		}
-		return f.IsForeign(link)
+	return HasMembers(f.Folder) && !slices.ContainsFunc(links, f.MayBringToken)
+}
+
+// MayBringToken reports whether following a link may give the node a new token.
+func (f Finder) MayBringToken(link identity.Link) bool {
+	if link.Token == nil {
+		return f.TokenFile == nil || f.newerToken() != nil
 	}
-	return HasMembers(f.Folder) && !slices.ContainsFunc(links, mayLeadAway)
+	return f.IsForeign(link)
 }
 
 func isAccepted(err error) bool { return err == nil || errors.Is(err, session.ErrSelf) }

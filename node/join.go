@@ -175,8 +175,8 @@ func (n *Node) joinProblem(here []string) error {
 
 // hidesLockout reports whether a failed join blames the network, although a removal has voided all of its links.
 func (n *Node) hidesLockout(problem error) bool {
-	mayBeNew := func(link identity.Link) bool { return !hasTokenOf(n.finder, link) }
-	return n.cluster.RemovalStatus().IsLockedOut && !slices.ContainsFunc(n.links, mayBeNew) && !errors.Is(problem, session.ErrToken)
+	isLockedOut := n.cluster.RemovalStatus().IsLockedOut
+	return isLockedOut && !slices.ContainsFunc(n.links, n.finder.MayBringToken) && !errors.Is(problem, session.ErrToken)
 }
 
 // provenLockout returns an error if this node knows of a removal that has replaced its token.

@@ -447,3 +447,16 @@ func TestAKilledJoinLeavesItsQuestionToTheNextStart(t *testing.T) {
 		all calm
 	`)
 }
+
+func TestARemovedReplicaIsToldSoAlthoughItsTeamIsDown(t *testing.T) {
+	play(t, `
+		ana deploys
+		bo deploys
+		cy moves-to 1
+		cy deploys
+		ana expels bo
+		ana deploys
+		bo deploys
+		all heal
+	`)
+}
