@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -39,6 +40,7 @@ type contestModel struct {
 	test    string               // the columns of the test, and its file
 	figures map[string]api.Entry // by name: the scores on that test of the members who have not started again since a calm
 	answers map[string]string    // of the hidden rows, by size
+	ages    map[string]string    // likewise
 	edited  int                  // hidden rows that were corrected, deleted or restored since figures was set
 	rows    int                  // the size of the test at that time
 }
@@ -74,7 +76,7 @@ func (s *scenario) checkHandedOut(p *person) {
 		return
 	}
 	var hidden []string
-	answers := map[string]string{}
+	answers, ages := map[string]string{}, map[string]string{}
 	note := func(what, key string, isHandedOut bool) {
 		switch {
 		case isHandedOut && c.isKeptBack[key]:
@@ -90,6 +92,7 @@ func (s *scenario) checkHandedOut(p *person) {
 		isHandedOut := strings.Contains(text, r.size)
 		if note("a row", r.size, isHandedOut); !isHandedOut {
 			hidden, answers[r.size] = append(hidden, r.size), r.answer
+			ages[r.size] = strconv.Itoa(r.age)
 		}
 		if c.isKeptBack[r.size] {
 			c.hiddenAnswers = append(c.hiddenAnswers, r.answer)
@@ -103,7 +106,10 @@ func (s *scenario) checkHandedOut(p *person) {
 	}
 	c.table = text
 	c.edited += countDifferent(c.answers, answers)
-	c.answers = answers
+	if n := countChanged(c.ages, ages); n <= max(1, len(hidden)/20) { // so few that a model which is online is asked again
+		c.edited += n
+	}
+	c.answers, c.ages = answers, ages
 	if test := fmt.Sprint(p.settings["drop"], p.settings["test"]); test != c.test || s.layout.numbers && c.edited > 0 {
 		c.test, c.figures = test, nil
 	}
@@ -119,6 +125,16 @@ func countDifferent(a, b map[string]string) (n int) {
 	}
 	for key := range b {
 		if _, ok := a[key]; !ok {
+			n++
+		}
+	}
+	return n
+}
+
+// countChanged returns the number of keys that both maps have, with different values.
+func countChanged(a, b map[string]string) (n int) {
+	for key, value := range a {
+		if other, ok := b[key]; ok && other != value {
 			n++
 		}
 	}
@@ -297,6 +313,17 @@ func TestACorrectionOfTheWholeTableKeepsTheScores(t *testing.T) {
 	play(t, `
 		ana types data=own hand-out=true
 		bo types join=ana
+		all calm
+		ana edits ages
+		ana types hand-out=true
+	`)
+}
+
+func TestOneCorrectedHiddenRowMovesAScoreByOneRowAtMost(t *testing.T) {
+	play(t, `
+		ana types data=shared drop=true hand-out=true
+		cy types data=shared drop=true join=ana
+		cy clicks
 		all calm
 		ana edits ages
 		ana types hand-out=true
