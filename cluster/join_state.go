@@ -198,13 +198,13 @@ func (c *Cluster) isCatchingUp(link identity.Link) bool {
 }
 
 // problemAt returns why the saved member at a link's address cannot be dialled, if a retry can leave that address to
-// pass.dialMembers. Otherwise each failure would cost two requests.
+// pass.dialMembers, which uses this node's own token. Otherwise each failure would cost two requests.
 func (c *Cluster) problemAt(link identity.Link, isRetry bool) error {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if !isRetry || link.Token == nil || !c.hasHad(*link.Token) {
+	if !isRetry || link.Token == nil || c.finder().IsForeign(link) {
 		return nil
 	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	for _, k := range c.known {
 		if k.Problem != nil && slices.Contains(k.urls, link.URL) {
 			return k.Problem

@@ -87,3 +87,16 @@ func TestASleeperHearsOfAResignationAndALaterRemovalSeparately(t *testing.T) {
 		all heal
 	`)
 }
+
+func TestAJoinByTheAdministratorsLinkIsRetriedAfterAVoidRemoval(t *testing.T) {
+	play(t, `
+		ana founds
+		bo follows ana
+		cy follows bo
+		ana moves-to 1
+		bo expels cy anyway
+		bo follows ana
+		all wait 1h
+		all heal
+	`)
+}
