@@ -438,14 +438,17 @@ func TestARequestDuringAFailingDialStillReconnects(t *testing.T) {
 	`)
 }
 
-func TestAKilledJoinLeavesItsQuestionToTheNextStart(t *testing.T) {
-	play(t, `
-		ana types data=own hand-out=true lend=true
-		ana crashes-at 3
-		ana types hand-out=false join=nowhere
-		ana types
-		all calm
-	`)
+func TestAKilledStartLeavesItsQuestionToTheNext(t *testing.T) {
+	for _, change := range []string{"hand-out=false", "hand-out=false join=nowhere"} {
+		t.Run(change, func(t *testing.T) {
+			play(t, `
+				ana types data=own hand-out=true lend=true
+				ana crashes-at 3
+				ana types `+change+`
+				ana types
+			`)
+		})
+	}
 }
 
 func TestARemovedReplicaIsToldSoAlthoughItsTeamIsDown(t *testing.T) {

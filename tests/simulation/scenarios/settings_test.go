@@ -129,8 +129,8 @@ func (s *scenario) typeCommand(p *person, words []string) {
 	if asked["join"] == nowhere { // with new settings, the node stays away from its team
 		s.forget(p)
 	}
-	// A join is saved before its settings are checked, so the next start asks what the killed one had yet to ask.
-	saysYes = saysYes || len(asked) == 0 && p.unsure["join"] != ""
+	// A join and the end of handing out are saved before any question, so the next start asks that of a killed one.
+	saysYes = saysYes || len(asked) == 0 && (p.unsure["join"] != "" || p.unsure["hand-out"] == "false")
 	err := p.Serve(args...)
 	if code := yesCode.FindStringSubmatch(cmpOr(err, "")); code != nil && saysYes {
 		s.note("says yes to: %v", err)
