@@ -249,12 +249,12 @@ func (s *scenario) checkTaught(p *person, team api.Members) {
 		if m.State != api.Online || !p.hasTable() {
 			continue
 		}
-		want := owner.labelled[0]
-		if owner.settings.isOn("here") || owner.contest.hasKeptATest && labels.Given[m.Name] == 0 {
+		got, want := labels.Given[m.Name], owner.labelled[0]
+		if owner.settings.isOn("here") || owner.contest.hasKeptATest && got == 0 {
 			want = 0
 		}
-		if least += want; labels.Given[m.Name] != want {
-			s.broken("a node has old news of labelled rows", "%s counts %d of %s, and not %d", p.Name, labels.Given[m.Name], m.Name, want)
+		if least += got; got > want || got < want-owner.mostLocal {
+			s.broken("a node has old news of labelled rows", "%s counts %d of %s, and not %d", p.Name, got, m.Name, want)
 		}
 	}
 	all := 0

@@ -463,3 +463,13 @@ func TestARemovedReplicaIsToldSoAlthoughItsTeamIsDown(t *testing.T) {
 		all heal
 	`)
 }
+
+func TestRowsLabelledUnderHereStayAfterIt(t *testing.T) {
+	play(t, `
+		ana types data=shared labels-from=members
+		bo types data=shared join=ana here=true
+		bo labels 11
+		bo types here=false
+		bo labels 5
+	`)
+}

@@ -82,7 +82,8 @@ type person struct {
 	hasNewMail  bool     // the file of --with was overwritten, and a restart will read it
 	labelled    []int    // how many labelled rows it has; several counts if it was killed while they changed
 	undone      []int    // the value of labelled before the last rows were added
-	neverSent   []string // values that were planted in requests with --here
+	mostLocal   int      // at most so many of them were labelled under --here, and stay when that ends
+	neverSent   []string // values that were planted in requests and labelled rows with --here
 	contest     contestModel
 	mayHaveLent bool
 	deadUntil   map[*person]time.Time // the node has heard that an owner's lent models from before this time are void

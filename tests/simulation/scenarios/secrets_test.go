@@ -27,7 +27,7 @@ const ownCopy = "its own copy that is not lent"
 // secrets returns what must not leave while a node has these settings.
 func (s *scenario) secrets(p *person, now settings) (all []secret) {
 	for _, value := range p.neverSent {
-		all = append(all, secret{"a question with --here", value})
+		all = append(all, secret{"a row with --here", value})
 	}
 	isSure := func(name string) bool { return p.unsure[name] == "" && (p.unsure["data"] == "" || name == "here") }
 	if now.isOn("drop") && isSure("drop") {

@@ -278,6 +278,9 @@ func (s *scenario) label(p *person, words []string) {
 		for _, n := range p.labelled {
 			after = append(after, n+len(rows))
 		}
+		if p.settings.isOn("here") || p.unsure["here"] != "" {
+			p.mostLocal += len(rows)
+		}
 	}
 	_, err := laptop.Call[api.Labels](p.Laptop, request, rows)
 	_, isRefused := errors.AsType[*api.Problem](err)
@@ -295,9 +298,14 @@ func (s *scenario) label(p *person, words []string) {
 func (s *scenario) newLabelled(p *person, count int) (rows []api.Labelled) {
 	s.planted++
 	r := s.layout.newRow(randomFor(p.Name, s.planted), 0, "")
+	colour := labelledMarkOf(p)
+	if p.settings.isOn("here") {
+		colour += "-locally"
+		p.neverSent = append(p.neverSent, colour)
+	}
 	for i := range count {
 		features := map[string]ml.Value{
-			"size": ml.Parse(r.size), "age": ml.Number(float64(r.age)), "colour": ml.Text(labelledMarkOf(p)),
+			"size": ml.Parse(r.size), "age": ml.Number(float64(r.age)), "colour": ml.Text(colour),
 			"name": ml.Text(fmt.Sprint(secretOf(p), "-", s.planted, "-", i)), "ward": ml.Text(fmt.Sprint(secretOf(p), "-ward-", i%3)),
 		}
 		rows = append(rows, api.Labelled{Features: &api.Features{ByName: features}, Label: r.answer})
