@@ -76,7 +76,7 @@ func (n *Node) splitNote() string {
 		const text = "the team may have split: %s followed a different removal, or joined another team. " +
 			"After a split, one side joins by the other's link"
 		return fmt.Sprintf(text, phrase.First(rivals, 3))
-	case status.Conflict.IsSplit:
+	case status.Conflict.IsSplit && !n.cluster.IsOnThisSide(status.Conflict.By): // its record can outlast the split
 		return fmt.Sprintf(lockout, status.Conflict.ByName)
 	}
 	return ""

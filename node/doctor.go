@@ -44,7 +44,7 @@ func (n *Node) doctor() []api.Finding {
 		}
 	}
 	found = append(append(found, membership), missed...)
-	if len(here) == 0 && split == "" {
+	if len(here) == 0 && split == "" && n.provenLockout() == nil {
 		for _, m := range n.cluster.Away() {
 			if m.Problem != nil {
 				found = append(found, api.Finding{Question: amIIn, What: m.Name + ": " + m.Problem.Error()})

@@ -107,6 +107,8 @@ func advise(f cluster.Finder, link identity.Link, err error) error {
 		return joinError{"this join link is no longer valid. " + askForLink, err}
 	case errors.Is(err, session.ErrFull):
 		return errFull
+	case errors.Is(err, session.ErrRefused), errors.Is(err, session.ErrOlder): // the network works
+		return fmt.Errorf("%w.%s", err, KeepsTrying)
 	}
 	if older, ok := errors.AsType[session.VersionError](err); ok {
 		return joinError{older.Error(), err}

@@ -48,7 +48,7 @@ func (n *Node) lostRelayNote() note.List {
 // replicasNote says how to retire replicas if so many are missing that no prediction is confident. A replica without a
 // volume returns as a new member, and its predecessor stays offline.
 func (n *Node) replicasNote(view *team.View) note.List {
-	if n.finder.TokenFile == nil {
+	if n.finder.TokenFile == nil || n.JoinProblem() != nil {
 		return nil
 	}
 	away := consensus.AwayFrom(view)

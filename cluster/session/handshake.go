@@ -26,6 +26,7 @@ var (
 	ErrNewer   = fmt.Errorf("%w: the team has replaced it", ErrToken)
 	ErrOlder   = errors.New(`it has an old token, or is in another team now. "caucus invite" prints the new join link`)
 	ErrFull    = fmt.Errorf("the team is full: %d members are online, which is the limit", MaxSessions+1)
+	ErrRefused = errors.New(`it refuses this node. "caucus doctor" there may say why`)
 	ErrSelf    = errors.New("this is the address of the node itself")
 	ErrSameKey = errors.New("another running node has the same key: it uses a copy of this node's state directory. Start one of the two with another name")
 )
@@ -95,7 +96,11 @@ func (m *Manager) greet(conn net.Conn, s *session, number uint64) error {
 // awaitWelcome reads the welcome message. It returns the token's sequence number, and an error if the peer refuses.
 func awaitWelcome(conn net.Conn) (number uint64, err error) {
 	var first welcome
-	if err := binary.Read(conn, binary.BigEndian, &first); err != nil {
+	err = binary.Read(conn, binary.BigEndian, &first)
+	if alert, ok := errors.AsType[*net.OpError](err); ok && alert.Op == "remote error" { // from the peer's verify
+		return 0, ErrRefused
+	}
+	if err != nil {
 		return 0, err
 	}
 	return first.Number, first.err()

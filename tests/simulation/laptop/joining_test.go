@@ -281,6 +281,24 @@ func TestARemovedReplicaIsNotReady(t *testing.T) {
 	})
 }
 
+func TestARemovedReplicaIsToldNothingButThat(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		s := newService(t)
+		s.publish(s.add(3)...)
+		s.start(s.replicas...)
+		time.Sleep(time.Minute)
+		mustRemove(t, s.replicas[0], "n2-knn")
+		s.replicas[0].Stop()
+		s.replicas[1].Stop()
+		time.Sleep(time.Minute)
+		findings, _ := s.replicas[2].API().Doctor(t.Context())
+		failed := slices.DeleteFunc(findings, func(f api.Finding) bool { return f.OK })
+		if len(failed) != 1 || !strings.Contains(failed[0].What, "has removed this node") {
+			t.Errorf("got %+v", failed)
+		}
+	})
+}
+
 func TestATokenFileThatNobodyConfirmsIsReported(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		s := newService(t)

@@ -228,6 +228,34 @@ func TestJoiningTheRemoversSideEndsASplit(t *testing.T) {
 	})
 }
 
+func TestSplitIsNotReportedAfterItsLastMemberHasJoined(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana, bo, cy := splitTeam(t)
+		ed := invite(t, cy, "ed") // he shows cy's removal after she has left her side
+		mustServe(t, bo, "--join", membersOf(t, ana).JoinLink)
+		time.Sleep(time.Minute)
+		for _, l := range []*laptop.Laptop{cy, ed} {
+			mustServe(t, l, "--join", membersOf(t, ana).JoinLink)
+			time.Sleep(6 * time.Minute)
+		}
+		for _, l := range []*laptop.Laptop{ana, bo, cy, ed} {
+			expectNotTold(t, l, "locked each other out")
+		}
+	})
+}
+
+func TestBarredMemberIsToldThatItsInviterRefusesIt(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		_, bo, cy := splitTeam(t)
+		invite(t, bo, "ed")
+		mustRemove(t, bo, "ed")
+		mustServe(t, cy, "--join", membersOf(t, bo).JoinLink)
+		time.Sleep(time.Minute)
+		expectText(t, membersOf(t, cy).JoinProblem, "it refuses this node")
+		expectNotTold(t, cy, "Is that node running?")
+	})
+}
+
 func expectNotTold(t *simulation.T, l *laptop.Laptop, text string) {
 	t.Helper()
 	team := membersOf(t, l)
