@@ -169,5 +169,6 @@ func (s *scenario) isSettled(p *person, team api.Members) bool {
 	labels, _ := get[api.Labels](s, p, "/labels")
 	ownerIsAway := slices.ContainsFunc(sortedKeys(labels.Given), func(name string) bool { return !slices.Contains(online(team), name) })
 	isWaiting := p.isEdited || p.hasNewMail || team.NewTable != ""
-	return !isWaiting && p.unsure == nil && !(p.settings["labels-from"] == "members" && ownerIsAway)
+	isHalfRemoved := team.LinkOutdated && len(online(team)) > 1 // its remover has crashed, and only old sessions go on
+	return !isWaiting && !isHalfRemoved && p.unsure == nil && !(p.settings["labels-from"] == "members" && ownerIsAway)
 }

@@ -90,7 +90,7 @@ type person struct {
 
 	isKeptByPolicy bool // her settings ask for a copy, but the model is trained on rows of a hidden test
 
-	missedRemoval string // the token that a removal has replaced without her node's confirmation
+	missedRemoval string // the token of a removal that her node has not confirmed, or that a crash has cut short
 
 	offSince time.Time // when her node stopped; zero while it runs
 

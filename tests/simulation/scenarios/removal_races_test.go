@@ -100,3 +100,20 @@ func TestAJoinByTheAdministratorsLinkIsRetriedAfterAVoidRemoval(t *testing.T) {
 		all heal
 	`)
 }
+
+func TestAMemberStaysOutUntilItsCrashedRemoverReturns(t *testing.T) {
+	for name, then := range map[string]string{"she stays away": "", "she returns": "ana types"} {
+		t.Run(name, func(t *testing.T) {
+			play(t, `
+				ana types
+				bo types join=ana
+				cy types join=ana
+				all calm
+				ana crashes-at 1
+				ana removes cy
+				all calm
+				bo types
+				`+then)
+		})
+	}
+}

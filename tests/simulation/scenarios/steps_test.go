@@ -207,6 +207,9 @@ func (s *scenario) remove(p *person, words []string) {
 	removed, err := laptop.Call[api.Removed](p.Laptop, "POST /members/"+other.Name+"/remove", nil)
 	s.note("%v", cmpOr(err, fmt.Sprint("not confirmed by ", removed.Unconfirmed)))
 	s.forget(other)
+	if err != nil && !p.Runs() { // the member is told before anything is saved
+		other.missedRemoval = before
+	}
 	isReplyLost := err != nil && p.storedToken() != before
 	for _, member := range s.people {
 		wasOffline := !slices.Contains(online(teamBefore), member.Name)
