@@ -117,3 +117,25 @@ func TestAMemberStaysOutUntilItsCrashedRemoverReturns(t *testing.T) {
 		})
 	}
 }
+
+func TestARemoverCrashesAtEachWriteWhileTwoMembersSleep(t *testing.T) {
+	for _, write := range []string{"1", "2", "3", "4", "5", "6"} {
+		t.Run(write, func(t *testing.T) {
+			play(t, `
+				ana types
+				bo types join=ana
+				cy types join=ana
+				di types join=ana
+				all calm
+				cy stops
+				di stops
+				ana crashes-at `+write+`
+				ana removes bo
+				ana frees-disk
+				ana types
+				cy types
+				di types
+			`)
+		})
+	}
+}

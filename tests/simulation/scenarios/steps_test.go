@@ -207,10 +207,11 @@ func (s *scenario) remove(p *person, words []string) {
 	removed, err := laptop.Call[api.Removed](p.Laptop, "POST /members/"+other.Name+"/remove", nil)
 	s.note("%v", cmpOr(err, fmt.Sprint("not confirmed by ", removed.Unconfirmed)))
 	s.forget(other)
-	if err != nil && !p.Runs() { // the member is told before anything is saved
+	// After a crash, the member may have been told already, and the next start may complete the removal.
+	isReplyLost := err != nil && (p.storedToken() != before || !p.Runs())
+	if isReplyLost {
 		other.missedRemoval = before
 	}
-	isReplyLost := err != nil && p.storedToken() != before
 	for _, member := range s.people {
 		wasOffline := !slices.Contains(online(teamBefore), member.Name)
 		if slices.Contains(removed.Unconfirmed, member.Name) || isReplyLost && wasOffline && member.storedToken() == before {
@@ -221,7 +222,7 @@ func (s *scenario) remove(p *person, words []string) {
 	team, ok := s.members(p)
 	after := p.token()
 	if !ok {
-		after = p.storedToken()
+		after = p.tokenOfNextStart()
 	}
 	s.firstTags[tagOf(after)] = s.teamOf(tagOf(before))
 	if !ok || err != nil || p.isFull {

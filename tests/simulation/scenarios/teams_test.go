@@ -38,6 +38,16 @@ func tagOf(token string) string {
 	return parsed.Digest([]byte("team"))
 }
 
+// tokenOfNextStart is storedToken, unless a crash has left a removal for the next start to complete.
+func (p *person) tokenOfNextStart() string {
+	var saved struct{ Next []byte }
+	text, _ := os.ReadFile(filepath.Join(p.Home, "nodes", p.Name, "membership.json")) // a missing file means no removal
+	if json.Unmarshal(text, &saved) != nil || saved.Next == nil {
+		return p.storedToken()
+	}
+	return identity.Token(saved.Next).String()
+}
+
 // teamOf names a team by the tag of its first token.
 func (s *scenario) teamOf(tag string) string { return cmp.Or(s.firstTags[tag], tag) }
 
