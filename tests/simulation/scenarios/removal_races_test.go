@@ -54,6 +54,18 @@ func TestAKeptMemberReturnsDuringTheRemoval(t *testing.T) {
 	`)
 }
 
+func TestARestartingMemberReturnsDuringARemovalThatKeepsNobody(t *testing.T) {
+	play(t, `
+		ana founds
+		bo follows ana
+		cy follows bo
+		ed follows bo
+		flo follows cy
+		flo resumes
+		ana expels ed
+	`)
+}
+
 func TestTheSecondOfTwoRemovalsReplacesTheTokenOfTheFirst(t *testing.T) {
 	play(t, `
 		ana resumes

@@ -51,10 +51,12 @@ func (s *scenario) removeMember(p, victim *person, keepOffline bool) ([]removal,
 	}
 	r.isVoid = err != nil
 	r.listed = slices.Concat(online(before), reply.Kept, []string{p.Name})
-	if after, err := p.API().Members(s.t.Context()); keepOffline && err == nil {
+	if after, err := p.API().Members(s.t.Context()); err == nil {
 		// A member who returns during the removal is neither online before, nor kept as offline.
-		wasUnknown := func(name string) bool { return !knows(before, s.person(name)) }
-		r.listed = append(r.listed, slices.DeleteFunc(online(after), wasUnknown)...)
+		wasTooLate := func(name string) bool {
+			return !knows(before, s.person(name)) || !keepOffline && slices.Contains(reply.Unconfirmed, name)
+		}
+		r.listed = append(r.listed, slices.DeleteFunc(online(after), wasTooLate)...)
 	}
 	if s.isRacing { // the rights may depend on the other removal
 		return []removal{r}, err
