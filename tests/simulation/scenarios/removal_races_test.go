@@ -151,3 +151,19 @@ func TestARemoverCrashesAtEachWriteWhileTwoMembersSleep(t *testing.T) {
 		})
 	}
 }
+
+func TestARemovalOnAFullDiskLocksOutTheOfflineMembers(t *testing.T) {
+	play(t, `
+		ana types
+		bo types join=ana
+		cy types join=ana
+		di types join=ana
+		all calm
+		cy stops
+		di stops
+		ana fills-disk
+		ana removes bo
+		cy types
+		di types
+	`)
+}

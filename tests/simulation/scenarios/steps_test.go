@@ -207,8 +207,8 @@ func (s *scenario) remove(p *person, words []string) {
 	removed, err := laptop.Call[api.Removed](p.Laptop, "POST /members/"+other.Name+"/remove", nil)
 	s.note("%v", cmpOr(err, fmt.Sprint("not confirmed by ", removed.Unconfirmed)))
 	s.forget(other)
-	// After a crash, the member may have been told already, and the next start may complete the removal.
-	isReplyLost := err != nil && (p.storedToken() != before || !p.Runs())
+	// After a crash or on a full disk, a removal may have effects although the stored token is the old one.
+	isReplyLost := err != nil && (p.storedToken() != before || !p.Runs() || p.isFull)
 	if isReplyLost {
 		other.missedRemoval = before
 	}
