@@ -167,3 +167,13 @@ func TestARemovalOnAFullDiskLocksOutTheOfflineMembers(t *testing.T) {
 		di types
 	`)
 }
+
+func TestARemoverIgnoresTheLinkOfHerVictim(t *testing.T) {
+	play(t, `
+		bo lags cy 10ms
+		cy types
+		bo types join=cy
+		bo removes cy
+		bo clicks join=cy yes
+	`)
+}

@@ -111,7 +111,7 @@ func (s *scenario) mustWork(p *person, asked settings, saysYes bool) bool {
 	}
 	leadsTo := func(other *person) bool {
 		isOwn := strings.HasPrefix(other.link, "http://"+other.Address().String()+":") || other.tunnel != nil && strings.HasPrefix(other.link, other.tunnel.URL)
-		isItsLink := other.link == asked["join"] && other.token() == other.storedToken()
+		isItsLink := other.link == asked["join"] && other.token() == other.storedToken() && !s.isBehind(other, p)
 		return other != p && isItsLink && isOwn && other.Runs() && other.canBeCalled() && !other.mayCrash && !other.isJoining
 	}
 	return asked["join"] == "" || s.cutSince.IsZero() && !p.isJoining && slices.ContainsFunc(s.people, leadsTo)

@@ -51,6 +51,12 @@ func (p *person) tokenOfNextStart() string {
 // teamOf names a team by the tag of its first token.
 func (s *scenario) teamOf(tag string) string { return cmp.Or(s.firstTags[tag], tag) }
 
+// isBehind reports whether p has an earlier token of the other's team, which she may not know yet.
+func (s *scenario) isBehind(p, other *person) bool {
+	isSameTeam := s.teamOf(tagOf(p.storedToken())) == s.teamOf(tagOf(other.storedToken()))
+	return isSameTeam && p.storedNumber() < other.storedNumber()
+}
+
 // checkCopiesAreOfTeam checks that each model copy on a node was lent to its team, or that the owner has come along.
 func (s *scenario) checkCopiesAreOfTeam(p *person, team api.Members) {
 	for _, m := range team.Members[1:] {
