@@ -464,6 +464,18 @@ func TestARemovedReplicaIsToldSoAlthoughItsTeamIsDown(t *testing.T) {
 	`)
 }
 
+func TestAKilledStartLeavesItsErrorToTheNext(t *testing.T) {
+	play(t, `
+		ana types data=shared hand-out=true
+		bo types join=ana
+		all calm
+		ana crashes-at 3
+		ana types here=true
+		ana types
+		ana types here=false
+	`)
+}
+
 func TestRowsLabelledUnderHereStayAfterIt(t *testing.T) {
 	play(t, `
 		ana types data=shared labels-from=members

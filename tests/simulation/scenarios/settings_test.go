@@ -152,6 +152,8 @@ func (s *scenario) typeCommand(p *person, words []string) {
 		if p.isFull { // the terminal warns that the settings were not saved
 			p.doubt(asked)
 		}
+	case p.unsure.isOn("here") && strings.Contains(err.Error(), "cannot both hand out"): // a killed start has saved it
+		s.note("refused: %v", err)
 	case len(asked) == 0 && !p.isEdited && !p.isFull:
 		s.broken("a node does not start as it was", "%s: %v", p.Name, err)
 	case mustWork:
