@@ -177,3 +177,23 @@ func TestARemoverIgnoresTheLinkOfHerVictim(t *testing.T) {
 		bo clicks join=cy yes
 	`)
 }
+
+func TestAKeptLenderKnowsNobodyWhoStays(t *testing.T) {
+	play(t, `
+		ana resumes
+		bo follows ana
+		cy follows ana
+		di follows bo
+		di lends
+		all wait 30s
+		di stops
+		bo stops
+		cy resumes
+		flo poses-as bo cy
+		all wait 30s
+		flo expels cy keeping
+		flo expels ana keeping
+		di resumes
+		all heal
+	`)
+}

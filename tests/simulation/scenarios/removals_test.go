@@ -190,7 +190,7 @@ func (s *scenario) checkListedAreTogether() {
 		for _, other := range listed {
 			isTogether := slices.Contains(online(team), other.Name) && p.storedToken() == other.storedToken()
 			// Whoever joins another team without leaving stays on the old one's list.
-			if knows(team, other) && p.team == other.team && !isTogether {
+			if knows(team, other) && p.team == other.team && !isTogether && !s.haveNoWayToMeet(p, other) {
 				s.broken("a listed member has not caught up", "%s lists %v, and not %s", p.Name, online(team), other.Name)
 			}
 		}

@@ -3,6 +3,9 @@
 package scenarios
 
 import (
+	"encoding/json"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -111,6 +114,36 @@ func (s *scenario) metByTeammates(remover, victim *person, team api.Members) (me
 
 // hasLastingSession reports whether the last step has shown a session between two people.
 func (p *person) hasLastingSession(other *person) bool { return p.met[other].time.Equal(time.Now()) }
+
+// haveNoWayToMeet reports whether two people have never met, and nobody with one of them has the address of anybody
+// with the other.
+func (s *scenario) haveNoWayToMeet(a, b *person) bool {
+	canCall := func(from, to *person) bool {
+		ours, _ := s.members(from)
+		theirs, _ := s.members(to)
+		isTheirs := func(name string) bool { return slices.Contains(online(theirs), name) }
+		return slices.ContainsFunc(online(ours), func(name string) bool {
+			return slices.ContainsFunc(s.person(name).addressBook(), isTheirs)
+		})
+	}
+	return a.met[b].token+b.met[a].token == "" && !canCall(a, b) && !canCall(b, a)
+}
+
+// addressBook returns the names of the members whose address p's node has saved.
+func (p *person) addressBook() (names []string) {
+	var contacts []struct {
+		Name string
+		URLs []string
+	}
+	text, _ := os.ReadFile(filepath.Join(p.Home, "nodes", p.Name, "members.json")) // a missing file means no members
+	_ = json.Unmarshal(text, &contacts)
+	for _, c := range contacts {
+		if len(c.URLs) > 0 {
+			names = append(names, c.Name)
+		}
+	}
+	return names
+}
 
 // wasEverOmitted reports whether a removal has omitted p, or she has left. A teammate's word does not undo that.
 func (s *scenario) wasEverOmitted(p *person) bool {
