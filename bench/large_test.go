@@ -29,17 +29,17 @@ func TestLargeFile(t *testing.T) {
 	}
 	output(t, python, "large.py", "make", folder, os.Getenv("CAUCUS_TABLE"))
 	program := build(t)
-	url, nodes := serveTeam(t, program, func(i int) []string {
+	urls, nodes := serveTeam(t, program, func(i int) []string {
 		flags := []string{"--data", filepath.Join(folder, fmt.Sprint(i, ".csv")), "--model", "auto"}
 		fmt.Print(output(t, program, append([]string{"train"}, flags...)...)) // what it is made of
 		return flags
 	})
-	waitForAll(t, url+"/consensus?age=40")
+	waitForAll(t, urls[0]+"/consensus?age=40")
 
 	// answer returns the seconds, and the memory of all four programs at their peaks.
 	answer := func(file string, rows int) (seconds float64, mib int) {
 		out := filepath.Join(t.TempDir(), "out.csv")
-		cmd, start := exec.Command(program, "consensus", file, "--node", url, "--save", out), time.Now()
+		cmd, start := exec.Command(program, "consensus", file, "--node", urls[0], "--save", out), time.Now()
 		reported, err := cmd.CombinedOutput()
 		seconds = time.Since(start).Seconds()
 		if err != nil || bytes.Contains(reported, []byte("did not vote")) || countLines(t, out) != 1+rows {

@@ -27,11 +27,7 @@ func TestNoRegression(t *testing.T) {
 	current, previous := build(t), os.Getenv("CAUCUS_PREVIOUS")
 	if previous == "" {
 		releases := testprogram.Releases()
-		version := releases[len(releases)-1]
-		previous = filepath.Join(t.TempDir(), version)
-		if err := testprogram.BuildRelease(version, previous); err != nil {
-			t.Fatal(err)
-		}
+		previous = buildRelease(t, releases[len(releases)-1])
 	}
 	for _, prepare := range []workload{requests, batch, training, photos} {
 		t.Run("", func(t *testing.T) {
@@ -67,14 +63,13 @@ func alternate(current, previous func() costs) map[string]goal.Ratios {
 }
 
 func requests(t *testing.T, program string) func() costs {
-	url, _ := serveTeam(t, program, func(i int) []string { return []string{"--model", demoModels[i]} })
-	waitForAll(t, url+"/consensus"+row)
+	demo := serveDemo(t, program)
 	return func() costs {
 		measured := costs{}
 		for _, route := range []string{"/consensus", "/predict"} {
 			for _, connections := range []int{1, 32} {
-				what := fmt.Sprintf("%s, %d connections: time per request", route, connections)
-				measured[what] = 1 / rate(t, url+route+row, connections)
+				what := fmt.Sprintf("%s, wrk -c%d: time per request", route, connections)
+				measured[what] = 1 / rate(t, load{url: demo[0] + route + row}, connections)
 			}
 		}
 		return measured
@@ -86,12 +81,12 @@ func batch(t *testing.T, program string) func() costs {
 	if err := os.WriteFile(file, []byte(strings.Join(lines, "\n")), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	url, nodes := serveTeam(t, program, func(i int) []string { return []string{writePart(t, lines, i), "--model", "boost"} })
-	waitForAll(t, url+gemRequest)
+	urls, nodes := serveTeam(t, program, func(i int) []string { return []string{writePart(t, lines, i), "--model", "boost"} })
+	waitForAll(t, urls[0]+gemRequest)
 	state := os.Getenv("CAUCUS_STATE_DIR")
 	return func() costs {
 		t.Setenv("CAUCUS_STATE_DIR", state) // it has the owner's password
-		seconds, _, _ := timed(t, program, "consensus", file, "--node", url, "--save", filepath.Join(t.TempDir(), "out.csv"))
+		seconds, _, _ := timed(t, program, "consensus", file, "--node", urls[0], "--save", filepath.Join(t.TempDir(), "out.csv"))
 		return costs{
 			"predicting 100,000 rows: time":              seconds,
 			"predicting 100,000 rows: the node's memory": float64(memory(nodes[0], "VmRSS:")),

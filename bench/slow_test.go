@@ -53,8 +53,8 @@ func writePart(t *testing.T, lines []string, member int) string {
 // TestFrozenMember stops one of three nodes, and times the requests until the others take it for offline.
 func TestFrozenMember(t *testing.T) {
 	program, lines := build(t), gems(3000)
-	first, nodes := serveTeam(t, program, func(i int) []string { return []string{writePart(t, lines, i), "--model", "tree"} })
-	waitForAll(t, first+gemRequest)
+	urls, nodes := serveTeam(t, program, func(i int) []string { return []string{writePart(t, lines, i), "--model", "tree"} })
+	waitForAll(t, urls[0]+gemRequest)
 	last := nodes[2].Process
 	if err := last.Signal(syscall.SIGSTOP); err != nil {
 		t.Fatal(err)
@@ -63,7 +63,7 @@ func TestFrozenMember(t *testing.T) {
 	var latencies []time.Duration
 	for range 21 {
 		start := time.Now()
-		if !bytes.Contains(get(t, first+gemRequest), []byte(`"outcome":"timeout"`)) {
+		if !bytes.Contains(get(t, urls[0]+gemRequest), []byte(`"outcome":"timeout"`)) {
 			t.Fatal("the frozen member went offline too early. Was the machine idle?")
 		}
 		latencies = append(latencies, time.Since(start).Round(time.Millisecond))

@@ -9,12 +9,27 @@ import (
 
 // AtLeast prints a figure beside its lower limit, and reports whether it is met. The unit may include details.
 func AtLeast(what string, figure float64, unit string, limit float64) (isMet bool) {
-	return report(what, figure, unit, "at least "+format(limit), figure >= limit)
+	return report(what, figure, unit, "goal at least "+format(limit), figure >= limit)
 }
 
 // AtMost is like AtLeast, for an upper limit.
 func AtMost(what string, figure float64, unit string, limit float64) (isMet bool) {
-	return report(what, figure, unit, "at most "+format(limit), figure <= limit)
+	return report(what, figure, unit, "goal at most "+format(limit), figure <= limit)
+}
+
+// RequireAtLeast is like AtLeast, for a limit whose miss fails the benchmark.
+func RequireAtLeast(what string, figure float64, unit string, limit float64) (isMet bool) {
+	return report(what, figure, unit, "required at least "+format(limit), figure >= limit)
+}
+
+// RequireAtMost is like RequireAtLeast, for an upper limit.
+func RequireAtMost(what string, figure float64, unit string, limit float64) (isMet bool) {
+	return report(what, figure, unit, "required at most "+format(limit), figure <= limit)
+}
+
+// Print prints a figure that has no limit.
+func Print(what string, figure float64, unit string) {
+	fmt.Printf("%-58s %s %s\n", what, format(figure), unit)
 }
 
 func report(what string, figure float64, unit, limit string, isMet bool) bool {
@@ -22,7 +37,7 @@ func report(what string, figure float64, unit, limit string, isMet bool) bool {
 	if isMet {
 		verdict = "met"
 	}
-	fmt.Printf("%-58s %s %s; goal %s: %s\n", what, format(figure), unit, limit, verdict)
+	Print(what, figure, fmt.Sprintf("%s; %s: %s", unit, limit, verdict))
 	return isMet
 }
 
