@@ -9,6 +9,8 @@ type Properties struct {
 	InProcess bool
 	// Fast says that Predict needs no timeout.
 	Fast bool
+	// Small says that the model is Fast, and so small that one row takes about a millisecond at most.
+	Small bool
 	// PublicReasons says that its reasons for abstaining quote nothing of the training data but rounded ranges.
 	PublicReasons bool
 

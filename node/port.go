@@ -56,17 +56,12 @@ type Port struct {
 type turn struct {
 	isFirst  bool
 	handler  http.Handler
-	begun    chan struct{}  // is closed when there is a handler
-	inFlight sync.WaitGroup // the requests that a restart waits for
-	ended    context.Context
-	end      context.CancelFunc
+	begun    chan struct{}     // is closed when there is a handler
+	inFlight sync.WaitGroup    // the requests that a restart waits for
+	conns    map[net.Conn]bool // theirs, which the end of the turn cuts off; guarded by Port.mu
 }
 
-func newTurn() *turn {
-	t := &turn{begun: make(chan struct{})}
-	t.ended, t.end = context.WithCancel(context.Background())
-	return t
-}
+func newTurn() *turn { return &turn{begun: make(chan struct{}), conns: map[net.Conn]bool{}} }
 
 type connKey struct{}
 
@@ -129,8 +124,13 @@ func (p *Port) answer(w http.ResponseWriter, r *http.Request) {
 	path := r.URL.Path
 	isStream := strings.HasSuffix(path, "/events") || path == "/monitor"
 	outlastsRestart := slices.Contains([]string{"/settings", "/gossip", "/monitor"}, path) || strings.HasPrefix(path, "/files")
+	conn := r.Context().Value(connKey{}).(net.Conn)
 	p.mu.Lock()
 	t := p.turn
+	if !outlastsRestart {
+		t.conns[conn] = true
+		defer p.forget(t, conn)
+	}
 	if !isStream && path != "/gossip" {
 		p.inFlight.Add(1)
 		defer p.inFlight.Done()
@@ -141,12 +141,8 @@ func (p *Port) answer(w http.ResponseWriter, r *http.Request) {
 	}
 	p.mu.Unlock()
 
-	cutOff := func() { r.Context().Value(connKey{}).(net.Conn).Close() }
-	if !outlastsRestart {
-		defer context.AfterFunc(t.ended, cutOff)()
-	}
 	if isStream {
-		defer context.AfterFunc(p.stopping, cutOff)()
+		defer context.AfterFunc(p.stopping, func() { conn.Close() })()
 	}
 	if p.isStopping() {
 		w.Header().Set("Connection", "close")
@@ -154,11 +150,26 @@ func (p *Port) answer(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case !t.hasBegun() && server.AnswerProbe(w, r):
 	case t.isFirst && !t.hasBegun() && isJoinRequest(r):
-		cutOff()
+		conn.Close()
 	case t.awaitHandler(r.Context(), p.stopping):
 		t.handler.ServeHTTP(w, r)
 	default:
 		w.WriteHeader(http.StatusServiceUnavailable)
+	}
+}
+
+func (p *Port) forget(t *turn, conn net.Conn) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	delete(t.conns, conn)
+}
+
+// cutOff closes the connections of a turn's unfinished requests.
+func (p *Port) cutOff(t *turn) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for conn := range t.conns {
+		go conn.Close()
 	}
 }
 
@@ -200,7 +211,7 @@ func (p *Port) release() {
 	t := p.turn
 	p.turn = newTurn()
 	p.mu.Unlock()
-	defer t.end()
+	defer p.cutOff(t)
 	if p.isStopping() { // Close has drained the port already
 		return
 	}

@@ -142,6 +142,7 @@ func Load(r io.Reader) (*Model, error) {
 	if err := m.check(); err != nil {
 		return nil, fmt.Errorf("the model file is damaged: %w", err)
 	}
+	m.isSmall = m.hasSmallTable()
 	return m, nil
 }
 

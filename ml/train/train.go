@@ -54,6 +54,7 @@ type Model struct {
 	params    map[string]float64            // the hyperparameters, for refitting
 	table     weak.Pointer[dataset.Dataset] // the training data
 	outOfFold outOfFold                     // the predictions behind the card's scores
+	isSmall   bool                          // see ml.Properties
 	facts     *ml.Facts                     // diagnostics with all columns suspected of target leakage; card.Facts has room for only a few
 }
 
@@ -64,7 +65,18 @@ func (m *Model) Card() ml.Card { return m.card }
 
 // Properties implements ml.Declarer.
 func (m *Model) Properties() ml.Properties {
-	return ml.Properties{InProcess: true, Fast: true, PublicReasons: true, Lendable: !m.KeepsRows()}
+	return ml.Properties{InProcess: true, Fast: true, Small: m.isSmall, PublicReasons: true, Lendable: !m.KeepsRows()}
+}
+
+// hasSmallTable reports whether the training table has few cells, once it is one-hot encoded. That bounds the work for
+// one row: a knn may scan them all. BenchmarkSmallModels has the time at the limit.
+func (m *Model) hasSmallTable() bool {
+	const maxCells = 100_000
+	width := len(m.classifier.Vocabulary)
+	for _, categories := range m.encoder.Sizes() {
+		width += max(1, categories)
+	}
+	return m.card.Rows > 0 && m.card.Rows <= maxCells/max(1, width)
 }
 
 // Facts returns the model's diagnostics. Right after fitting, they may list more columns with target leakage than the model
@@ -112,6 +124,7 @@ func New(ctx context.Context, t *dataset.Dataset, o Options) (*Model, error) {
 		return nil, err
 	}
 	m.facts = importance.result(ctx, m.card.Facts)
+	m.isSmall = m.hasSmallTable()
 	if o.Progress != nil {
 		o.Progress(1)
 	}

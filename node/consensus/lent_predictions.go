@@ -22,10 +22,7 @@ type Lookup struct {
 // fallBackToLiveModel handles a member that has lent stored predictions instead of a model. If they don't cover all
 // rows and the member's node can be asked, it returns the member set up to ask that node.
 func (r *Round) fallBackToLiveModel(m *team.Member, rows []ml.Row) (_ *team.Member, found Lookup) {
-	byCells, ok := m.Model.(team.LentPredictions)
-	if !ok {
-		return m, found
-	}
+	byCells := m.Model.(team.LentPredictions)
 	matched, canAskNode := m, !r.Options.Here && m.VotingWith(nil).CanVote()
 	// An edited row keeps its id. So ids are not used for made-up variants, nor for a single row that the member can predict.
 	prefersLive := r.Options.Live || !r.IsBulk()

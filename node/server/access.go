@@ -87,10 +87,16 @@ func askForPassword(c *gin.Context, text string) {
 }
 
 // HasPassword reports whether a request has the node's password as its bearer token.
-func (s *Server) HasPassword(r *http.Request) bool { return hasBearer(r, s.Password()) }
+func (s *Server) HasPassword(r *http.Request) bool { return hasToken(r) && hasBearer(r, s.Password()) }
+
+// hasToken spares a guest's request the lock on the passwords, which it would take about ten times.
+func hasToken(r *http.Request) bool { return r.Header["Authorization"] != nil }
 
 func (s *Server) hasOldPassword(r *http.Request) bool {
-	return s.OldPasswords != nil && slices.ContainsFunc(s.OldPasswords(), func(old string) bool { return hasBearer(r, old) })
+	if !hasToken(r) || s.OldPasswords == nil {
+		return false
+	}
+	return slices.ContainsFunc(s.OldPasswords(), func(old string) bool { return hasBearer(r, old) })
 }
 
 func (s *Server) hasMetricsToken(r *http.Request) bool {

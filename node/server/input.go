@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -57,6 +58,12 @@ func (s *Server) questionRows(c *gin.Context, v *team.View) (q api.Question, ask
 func (s *Server) readQuestion(c *gin.Context, v *team.View) (q api.Question, err error) {
 	if s.isImageForm(c) {
 		return s.readImageForm(c)
+	}
+	if c.Request.ContentLength == 0 {
+		if row := plainQuery(c.Request.URL.RawQuery, v); row != nil {
+			q.Features = &api.Features{List: row}
+			return q, s.MergeOptions(&q.Options, nil)
+		}
 	}
 	given := c.Request.URL.Query()
 	body, err := readBody(c)
@@ -173,6 +180,31 @@ func readJSON(c *gin.Context) ([]byte, error) {
 		return nil, err
 	}
 	return tablefile.StrictJSON(body), nil
+}
+
+// plainQuery reads the usual query without building maps: all features in the model's order, by name or as feature0,
+// feature1 and so on, without escapes or options. It returns nil for any other query.
+func plainQuery(query string, v *team.View) ml.Row {
+	columns := v.Self.Columns
+	isComplete := len(columns) == strings.Count(query, "&")+1
+	hasOwnColumns := v.Schema == v.Self.Profile && !v.Schema.IsImageModel()
+	if !isComplete || !hasOwnColumns || strings.ContainsAny(query, "%+;") {
+		return nil
+	}
+	isNumbered := strings.HasPrefix(query, "feature0=") && !slices.Contains(v.Schema.Names.List, "feature0")
+	row := make(ml.Row, 0, len(columns))
+	for pair := range strings.SplitSeq(query, "&") {
+		name, value, _ := strings.Cut(pair, "=")
+		isExpected := name == columns[len(row)].Name && name != "features" && !isURLOption(name)
+		if isNumbered {
+			isExpected = name == "feature"+strconv.Itoa(len(row))
+		}
+		if !isExpected {
+			return nil
+		}
+		row = append(row, ml.ParseCell(value))
+	}
+	return row
 }
 
 // fromQuery reads one row: ?Sex=female&Age=29, or ?features=5.1,3.5,1.4,0.2. It deletes the values from query.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -135,10 +134,15 @@ func isURLOption(name string) bool {
 
 // ignoredParameters returns a note for each parameter that MergeOptions does not read.
 func ignoredParameters(query url.Values) (notes []string) {
-	for _, name := range slices.Sorted(maps.Keys(query)) {
-		if !isURLOption(name) && len(notes) < api.MaxIgnored {
-			notes = append(notes, api.IgnoredNote(name))
+	var ignored []string
+	for name := range query {
+		if !isURLOption(name) {
+			ignored = append(ignored, name)
 		}
+	}
+	slices.Sort(ignored)
+	for _, name := range ignored[:min(len(ignored), api.MaxIgnored)] {
+		notes = append(notes, api.IgnoredNote(name))
 	}
 	return notes
 }

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"net/http"
 	"runtime/debug"
+	"strconv"
 	"strings"
 
 	"github.com/gin-gonic/gin"
@@ -37,14 +38,19 @@ func sendJSON(c *gin.Context, status int, contentType string, body any) error {
 	if err != nil {
 		return err
 	}
-	c.Header("Content-Type", contentType)         // replaces the type that a failed handler may have set
-	c.Header("X-Content-Type-Options", "nosniff") // replies quote their input with < and > unescaped
+	header := c.Writer.Header()
+	header["Content-Type"] = []string{contentType} // replaces the type that a failed handler may have set
+	header["Content-Length"] = []string{strconv.Itoa(len(text))}
+	header["X-Content-Type-Options"] = noSniff // replies quote their input with < and > unescaped
 	if status == http.StatusServiceUnavailable {
 		c.Header("Retry-After", "1")
 	}
-	c.Data(status, contentType, text)
+	c.Status(status)
+	_, _ = c.Writer.Write(text) // it fails only if the client has gone
 	return nil
 }
+
+var noSniff = []string{"nosniff"}
 
 func sendProblem(c *gin.Context, err error) {
 	problem := asProblem(err)

@@ -52,6 +52,7 @@ type Predictor struct {
 	LentInUse *LentModel    // set if Model is a lent copy
 	LentAt    time.Time     // LentInUse.Time, or zero without a copy
 	IsFast    bool          // the model needs no timeout: see ml.Properties
+	IsSmall   bool          // one row needs no goroutine of its own: see ml.Properties
 	timeout   time.Duration // the timeout that the member's card asks for; 0 means the default
 	outOfFold bool
 	lookUp    OutOfFoldFunc // swaps in out-of-fold predictions for training rows; set only for this node
@@ -147,6 +148,7 @@ func (m Member) VotingWith(c *LentModel) *Member {
 		m.Model = m.model
 	}
 	m.IsFast = ml.PropertiesOf(m.Model).Fast
+	m.IsSmall = ml.PropertiesOf(m.Model).Small
 	m.timeout = time.Duration(min(max(m.PatienceS, 0), 60)) * time.Second
 	return &m
 }

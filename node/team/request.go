@@ -73,6 +73,15 @@ func decodeRequest(b []byte) (q voteRequest, err error) {
 	return q, r.err
 }
 
+// isOneNewRow reports whether an encoded request has this layout and one row, and is no part of an evaluation.
+func isOneNewRow(b []byte) bool {
+	r := reader{rest: b}
+	rows := r.count(1)
+	isCurrentLayout := r.count(1) == 0
+	flags := next(&r, protowire.ConsumeVarint)
+	return rows == 1 && isCurrentLayout && flags&isOutOfFold == 0
+}
+
 // powersOfTen has the divisor for each number of decimal places that a short decimal may have.
 var powersOfTen = [...]float64{1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6}
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -101,12 +102,9 @@ func majorityTieRule(ballots []vote.Ballot, tied []int, winner int) string {
 }
 
 func votesInWords(r *consensus.Round, c *api.Consensus, result consensus.Result) string {
-	names := map[string][]string{} // the voters' names, by the label that they chose
 	var silent []api.Vote
 	for _, v := range c.Votes {
-		if v.Outcome == api.OK {
-			names[v.Label] = append(names[v.Label], v.Name)
-		} else {
+		if v.Outcome != api.OK {
 			silent = append(silent, v)
 		}
 	}
@@ -121,7 +119,7 @@ func votesInWords(r *consensus.Round, c *api.Consensus, result consensus.Result)
 	case len(r.View.Labels) == 0:
 		text = numbersInWords(c, r.Expected())
 	default:
-		text = labelsInWords(r, c, result, names)
+		text = labelsInWords(r, c, result)
 	}
 	if silent = slices.DeleteFunc(silent, func(v api.Vote) bool { return v.Name == r.Expert }); len(silent) > 0 {
 		text += "; " + nonVotersText(silent)
@@ -134,15 +132,23 @@ func soleVoter(r *consensus.Round) string {
 	return r.NamesOf(func(v *consensus.Voter) bool { return v.Outcome == api.OK })[0]
 }
 
-// labelsInWords says who voted for what. names maps each label to the members that chose it.
-func labelsInWords(r *consensus.Round, c *api.Consensus, result consensus.Result, names map[string][]string) string {
-	n := len(names[c.Label])
+// labelsInWords says who voted for what.
+func labelsInWords(r *consensus.Round, c *api.Consensus, result consensus.Result) string {
+	n := 0
+	for i := range c.Votes {
+		if c.Votes[i].Outcome == api.OK && c.Votes[i].Label == c.Label {
+			n++
+		}
+	}
 	if n == r.Expected() {
-		return fmt.Sprintf("all %d predict %s", n, c.Label)
+		return "all " + strconv.Itoa(n) + " predict " + c.Label
 	}
 	text := fmt.Sprintf("%d of %d %s", n, r.Expected(), predicts(n, c.Label))
-	weights := map[string]float64{}
+	names, weights := map[string][]string{}, map[string]float64{} // by the label that the voters chose
 	for _, v := range c.Votes {
+		if v.Outcome == api.OK {
+			names[v.Label] = append(names[v.Label], v.Name)
+		}
 		weights[v.Label] += v.Weight
 	}
 	others, isPlainWin := "", true // isPlainWin: no other label has as many votes, or more weight
