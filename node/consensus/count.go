@@ -22,8 +22,10 @@ type Result struct {
 }
 
 // Count weighs the votes for one row, and combines them. It has no side effect.
-func (r *Round) Count(row int) Result {
-	ballots := r.Ballots(row)
+func (r *Round) Count(row int) Result { return r.count(row, r.Ballots(row)) }
+
+// count is Count with the row's ballots. The result does not refer to them.
+func (r *Round) count(row int, ballots []vote.Ballot) Result {
 	result := Result{Row: row, Counted: len(ballots), Anyone: r.combiner.Neutral(ballots)}
 	result.Result = r.combiner.Personal(ballots, result.Anyone)
 	result.IsExact = vote.IsSoleCustom(ballots) && !ballots[0].LabelOnly && r.Options.Method != api.Majority
@@ -40,8 +42,9 @@ func (r *Round) Count(row int) Result {
 // CountAll counts each row.
 func (r *Round) CountAll() []Result {
 	results := make([]Result, r.Rows.Len())
+	buffer := make([]vote.Ballot, len(r.Voters))
 	for row := range results {
-		results[row] = r.Count(row)
+		results[row] = r.count(row, r.ballotsIn(buffer, row))
 	}
 	return results
 }
@@ -105,7 +108,12 @@ func Interval(number, margin, extraMargin float64, targetRange *ml.NumberCard) [
 
 // Ballots returns the votes on a row, with their weights.
 func (r *Round) Ballots(row int) []vote.Ballot {
-	ballots := make([]vote.Ballot, 0, len(r.Voters))
+	return r.ballotsIn(make([]vote.Ballot, len(r.Voters)), row)
+}
+
+// ballotsIn is like Ballots, but overwrites buffer.
+func (r *Round) ballotsIn(buffer []vote.Ballot, row int) []vote.Ballot {
+	ballots := buffer[:0]
 	for i := range r.Voters {
 		if v := &r.Voters[i]; v.Voted(row) {
 			ballots = append(ballots, r.weighed(row, i, v.Ballots[row]))

@@ -34,8 +34,9 @@ type voteRequest struct {
 const busyReply = "\x00"
 
 func (q voteRequest) encode(withOriginals bool) []byte {
+	const maxNumberBytes = 9
 	columns := widthOf(q.rows)
-	b := make([]byte, 0, 24+5*len(q.rows)*columns)
+	b := make([]byte, 0, 24+maxNumberBytes*len(q.rows)*columns)
 	b = protowire.AppendVarint(b, uint64(len(q.rows)))
 	b = append(b, 0, flag(q.outOfFold, isOutOfFold)|flag(q.isGuest, isFromGuest))
 	b = protowire.AppendVarint(b, uint64((q.timeout + time.Millisecond - 1).Milliseconds()))

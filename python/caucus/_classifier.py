@@ -181,7 +181,8 @@ class Classifier(Team):
 
 def _normalized(columns: Columns) -> Columns:
     """Scale the rows that do not sum to 1, because y lacks a class, or an older node has rounded."""
-    totals = [1 if abs(total - 1) < 1e-6 else total or 1 for total in map(sum, zip(*columns))]
-    if set(totals) == {1}:
+    totals = list(map(sum, zip(*columns)))
+    if all(abs(total - 1) < 1e-6 for total in set(totals)):
         return columns
+    totals = [1 if abs(total - 1) < 1e-6 else total or 1 for total in totals]
     return [[share / total for share, total in zip(column, totals)] for column in columns]

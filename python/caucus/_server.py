@@ -3,11 +3,8 @@
 One thread reads all connections and calls the model. So calls never overlap, and a thread-local setting lasts.
 """
 
-import array
-import itertools
 import json
 import logging
-import math
 import re
 import selectors
 import socket
@@ -16,6 +13,7 @@ from collections.abc import Callable
 from typing import Any
 
 from . import _columnar as columnar
+from ._votes import reply_columns
 
 BRIDGE_VERSION = 1
 MAX_CONNECTIONS = 400  # select takes 512 on Windows. Only a binary before 0.9.0 opens more than a few
@@ -91,7 +89,7 @@ class Server:
         self._apply_settings()
         if route == b"POST /columns" and has_columns:
             votes = voter.predict_columns(columnar.decode(body)[0])
-            return b"200 OK", _encode_votes(votes, voter.card["labels"])
+            return b"200 OK", columnar.encode(reply_columns(votes, voter.card["labels"]))
         if route == b"POST /predict":
             return b"200 OK", json.dumps({"predictions": voter.predict(json.loads(body)["instances"])}).encode()
         if route == b"GET /card":
@@ -129,18 +127,3 @@ def _take_request(received: bytearray) -> tuple[bytes, bytes] | None:
     body = bytes(received[start:end])
     del received[:end]
     return head.partition(b" HTTP/")[0], body
-
-
-def _encode_votes(votes: list[dict[str, Any]], labels: list[str]) -> bytes:
-    """Return the reply to POST /columns. A regression has no labels."""
-    errors = [vote.get("error") for vote in votes]
-    trained = [vote.get("trained", False) for vote in votes]
-    if labels:
-        indexes: dict[Any, int] = dict(zip(reversed(labels), reversed(range(len(labels)))))
-        predictions = [indexes.get(vote.get("label"), math.nan) for vote in votes]
-    else:
-        predictions = [vote.get("prediction", math.nan) for vote in votes]
-    missing = [math.nan] * len(labels)
-    shares = [p if len(p := vote.get("probabilities", ())) == len(labels) else missing for vote in votes]
-    numbers = [array.array("d", column) for column in itertools.chain([trained, predictions], zip(*shares))]
-    return columnar.encode([errors if any(errors) else array.array("d", [math.nan]) * len(votes), *numbers])

@@ -196,20 +196,17 @@ func (k *Index) Locate(asked input.Rows, groups []int) []weight.Location {
 	if sources == nil || !slices.Equal(asked.List, k.members[0].Names.List) {
 		sources = k.sources(asked.Names)
 	}
-	cells := make([][]weight.Cell, len(asked.Values))
-	all := make([]weight.Cell, len(cells)*len(k.first))
-	for i, row := range asked.Values {
-		cells[i], all = all[:len(k.first)], all[len(k.first):]
+	encode := func(row int, cells []weight.Cell) {
 		for c, indexes := range sources {
 			for _, index := range indexes {
-				if !cells[i][c].Known {
-					cells[i][c] = k.cell(c, row[index])
+				if !cells[c].Known {
+					cells[c] = k.cell(c, asked.Values[row][index])
 				}
 			}
 		}
-		k.setRowCycles(cells[i])
+		k.setRowCycles(cells)
 	}
-	return k.space.Locate(cells, groups)
+	return k.space.Locate(asked.Len(), encode, groups)
 }
 
 // Widen returns a copy of columns in which each numeric range is extended to cover all members' training data.

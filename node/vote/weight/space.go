@@ -49,6 +49,7 @@ type Location struct {
 // bandwidth, which sets how fast that happens, is wider where training rows are sparse.
 type Space struct {
 	members    []MemberData
+	columns    int              // cells in a row
 	first      []int            // index of each member's first group, followed by the number of groups
 	rows       []float64        // size of each group
 	means      [][]float64      // centroids, by feature and then by group
@@ -66,7 +67,7 @@ type Space struct {
 // NewSpace builds a Space. starts[c] is the index in Centroid.Means at which the encoded features of column c begin. If a
 // member lacks a column, its clusters count as averagely distant in that column.
 func NewSpace(starts []int, members []MemberData) *Space {
-	s := &Space{members: members, share: make([]float64, len(members)), tables: map[string][]int{}}
+	s := &Space{members: members, columns: len(starts), share: make([]float64, len(members)), tables: map[string][]int{}}
 	features := 0
 	for j, m := range members {
 		if m.Digest != "" {
@@ -142,31 +143,38 @@ func (s *Space) column(c int, value func(Centroid) float64) []float64 {
 	return values
 }
 
-// Locate returns how close each row is to each member's training data. For new rows, groups is nil. For this node's own
-// training rows, groups[i] is the cluster of row i, or -1; the row is then left out of that centroid (leave-one-out).
-func (s *Space) Locate(rows [][]Cell, groups []int) []Location {
+// Locate returns how close each of so many rows is to each member's training data. encode sets the cells of a row, which
+// are all unknown before; several goroutines may call it. For new rows, groups is nil. For this node's own training
+// rows, groups[i] is the cluster of row i, or -1; the row is then left out of that centroid (leave-one-out).
+func (s *Space) Locate(rows int, encode func(row int, cells []Cell), groups []int) []Location {
 	const atOnce = 1000 // rows for each goroutine
-	locations := make([]Location, len(rows))
+	locations := make([]Location, rows)
 	part := func(start int) {
-		distances := make([]float64, len(s.rows))
-		for i := start; i < min(start+atOnce, len(rows)); i++ {
-			if s.isUniform && groups == nil && s.sharesColumn(0, rows[i]) {
-				locations[i] = s.location(nil, rows[i])
+		cells := make([]Cell, s.columns)
+		var distances []float64
+		for i := start; i < min(start+atOnce, rows); i++ {
+			clear(cells)
+			encode(i, cells)
+			if s.isUniform && groups == nil && s.sharesColumn(0, cells) {
+				locations[i] = s.location(nil, cells)
 				continue
 			}
-			s.distances(distances, rows[i])
-			if groups != nil && groups[i] >= 0 {
-				s.leaveOut(distances, rows[i], groups[i])
+			if distances == nil {
+				distances = make([]float64, len(s.rows))
 			}
-			locations[i] = s.location(distances, rows[i])
-			if own := s.ownCells(rows[i]); own != nil {
+			s.distances(distances, cells)
+			if groups != nil && groups[i] >= 0 {
+				s.leaveOut(distances, cells, groups[i])
+			}
+			locations[i] = s.location(distances, cells)
+			if own := s.ownCells(cells); own != nil {
 				s.distances(distances, own)
 				locations[i].OwnDensity = s.location(distances, own).OwnDensity
 			}
 		}
 	}
 	var others sync.WaitGroup
-	for start := atOnce; start < len(rows); start += atOnce {
+	for start := atOnce; start < rows; start += atOnce {
 		others.Go(func() { part(start) })
 	}
 	part(0)
@@ -287,18 +295,6 @@ func (s *Space) evenOut(similarity []float64) {
 	}
 }
 
-// countNear replaces each group's distance, in place, by its number of rows times its kernel weight.
-func (s *Space) countNear(distances []float64) []float64 {
-	minDistance, radius := s.bandwidth(distances)
-	for i, d := range distances {
-		distances[i] = 0
-		if far := 2 * (d - minDistance) / radius; far < maxExponent {
-			distances[i] = s.rows[i] * decay(far)
-		}
-	}
-	return distances
-}
-
 // localCredit returns how well each member predicts near a row: the mean of Centroid.Scores, weighted by countNear's
 // result.
 func (s *Space) localCredit(near []float64) []float64 {
@@ -332,52 +328,4 @@ func fillWithMean(values []float64) {
 			values[i] = mean
 		}
 	}
-}
-
-// bandwidth returns the distance to the nearest group, and how far beyond it the row's neighbourhood extends.
-func (s *Space) bandwidth(distances []float64) (minDistance, radius float64) {
-	type group struct{ distance, rows float64 }
-	var nearest [nearGroups]group // closest first; a cluster has at least 5 rows, so these are enough to reach nearRows
-	n, limit := 0, math.Inf(1)
-	for i, d := range distances {
-		if !(d < limit) {
-			continue
-		}
-		n = min(n+1, len(nearest))
-		at := n - 1
-		for ; at > 0 && nearest[at-1].distance > d; at-- {
-			nearest[at] = nearest[at-1]
-		}
-		if nearest[at] = (group{d, s.rows[i]}); n == len(nearest) {
-			limit = nearest[n-1].distance
-		}
-	}
-	if n == 0 {
-		return 0, 1
-	}
-	last, rows := 0, nearest[0].rows
-	for last < n-1 && (rows < nearRows || last < s.neighbours-1) {
-		last++
-		rows += nearest[last].rows
-	}
-	return nearest[0].distance, max(nearest[last].distance-nearest[0].distance, 1e-9)
-}
-
-const (
-	maxExponent = 20  // exp(-x) is treated as 0 from here on, which saves time
-	expSteps    = 100 // expTable has an entry at every 1/expSteps
-)
-
-// expTable holds exp(-x) for x = 0, 0.01, 0.02 and so on, because math.Exp is too slow for large files.
-var expTable = func() (powers [maxExponent*expSteps + 2]float64) {
-	for i := range powers {
-		powers[i] = math.Exp(-float64(i) / expSteps)
-	}
-	return powers
-}()
-
-// decay returns exp(-x) to 5 digits, by interpolating in expTable.
-func decay(x float64) float64 {
-	i := int(x * expSteps)
-	return expTable[i] + (x*expSteps-float64(i))*(expTable[i+1]-expTable[i])
 }

@@ -92,7 +92,7 @@ func TestSimilarityMatchesReference(t *testing.T) {
 				questions[i] = append(questions[i], weight.Cell{Known: true, Feature: k, X: x})
 			}
 		}
-		for i, place := range weight.NewSpace(starts, members).Locate(questions, nil) {
+		for i, place := range locate(weight.NewSpace(starts, members), questions, nil) {
 			if got := place.Similarity; !equal(got, c.Want[i]) || !equal(got, slow(c, c.Rows[i])) {
 				t.Errorf("team %d, row %d: got %.4f, want %.4f, and %.4f in the slow way", n, i, got, c.Want[i], slow(c, c.Rows[i]))
 			}
@@ -134,7 +134,7 @@ func TestLocateHandlesMissingValuesAndCategories(t *testing.T) {
 		{"who was not measured counts like the mean", []weight.MemberData{measured(0.8, -1), red}, []weight.Cell{number(0.1), {}}, []float64{0.5, 0.5}},
 		{"nobody has groups", make([]weight.MemberData, 2), []weight.Cell{number(0.1), {}}, []float64{0.5, 0.5}},
 	} {
-		got := weight.NewSpace([]int{0, 1}, c.team).Locate([][]weight.Cell{c.row}, nil)[0].Weights
+		got := locate(weight.NewSpace([]int{0, 1}, c.team), [][]weight.Cell{c.row}, nil)[0].Weights
 		for j := range got {
 			got[j] = math.Round(10*got[j]) / 10
 		}
@@ -150,7 +150,7 @@ func TestOwnRowScoreIgnoresTeammateOnlyFeatures(t *testing.T) {
 	row := func(a, b float64) []weight.Cell {
 		return []weight.Cell{{Known: true, X: a}, {Known: true, Feature: 1, X: b}}
 	}
-	got := weight.NewSpace([]int{0, 1}, []weight.MemberData{mine, other}).Locate([][]weight.Cell{row(0.5, 0), row(1, 1)}, nil)
+	got := locate(weight.NewSpace([]int{0, 1}, []weight.MemberData{mine, other}), [][]weight.Cell{row(0.5, 0), row(1, 1)}, nil)
 	if score := (weight.Fading{}).OwnRowScore; score(got[0]) != 1 || score(got[1]) != 0 {
 		t.Errorf("got %v, want 1 and 0", got)
 	}
@@ -162,7 +162,7 @@ func TestOwnRowIsLeftOutOfItsCentroid(t *testing.T) {
 		has := []bool{true}
 		own := weight.MemberData{Has: has, Centroids: []weight.Centroid{{Rows: 5, Means: []float64{ownMean}}}}
 		other := weight.MemberData{Has: has, Centroids: []weight.Centroid{{Rows: 5, Means: []float64{0.41}}, {Rows: 50, Means: []float64{0.1}}}}
-		return weight.NewSpace([]int{0}, []weight.MemberData{own, other}).Locate([][]weight.Cell{{{Known: true, X: 0.5}}}, groups)[0].Similarity
+		return locate(weight.NewSpace([]int{0}, []weight.MemberData{own, other}), [][]weight.Cell{{{Known: true, X: 0.5}}}, groups)[0].Similarity
 	}
 	if got, want := place(0.66, []int{0}), place(0.7, nil); !equal(got, want) || equal(got, place(0.66, nil)) {
 		t.Errorf("got %v, want %v", got, want)
@@ -192,7 +192,7 @@ func TestAHundredthOfTheRowsHasLittleWeight(t *testing.T) {
 			rows[k] = []weight.Cell{{Known: true, X: random.Float64()}, {Known: true, Feature: 1, X: random.Float64()}}
 		}
 		share := 0.0
-		for _, place := range weight.NewSpace([]int{0, 1}, team).Locate(rows, nil) {
+		for _, place := range locate(weight.NewSpace([]int{0, 1}, team), rows, nil) {
 			share += place.Weights[0] / float64(len(rows))
 		}
 		if share >= 0.1 {
@@ -211,9 +211,14 @@ func TestManyRowsAreLocatedInParallel(t *testing.T) {
 	for i := range rows {
 		rows[i], groups[i] = []weight.Cell{{Known: true, X: float64(i) / 2500}}, i%2-1
 	}
-	for i, got := range space.Locate(rows, groups) {
-		if want := space.Locate(rows[i:i+1], groups[i:i+1])[0]; !reflect.DeepEqual(got, want) {
+	for i, got := range locate(space, rows, groups) {
+		if want := locate(space, rows[i:i+1], groups[i:i+1])[0]; !reflect.DeepEqual(got, want) {
 			t.Fatalf("row %d: got %v, and alone %v", i, got, want)
 		}
 	}
+}
+
+// locate calls Space.Locate with rows that are encoded already.
+func locate(s *weight.Space, rows [][]weight.Cell, groups []int) []weight.Location {
+	return s.Locate(len(rows), func(row int, cells []weight.Cell) { copy(cells, rows[row]) }, groups)
 }

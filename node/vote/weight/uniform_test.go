@@ -17,8 +17,8 @@ func TestEqualClustersGiveTheSameLocationWithoutDistances(t *testing.T) {
 	}
 	for _, cell := range []weight.Cell{{}, {Known: true}, {Known: true, X: 9}} {
 		rows := [][]weight.Cell{{cell}}
-		got := space.Locate(rows, nil)[0]
-		want := space.Locate(rows, []int{-1})[0] // for training rows, it always computes the distances
+		got := locate(space, rows, nil)[0]
+		want := locate(space, rows, []int{-1})[0] // for training rows, it always computes the distances
 		if !floats.EqualApprox(flat(got), flat(want), 1e-14) {
 			t.Errorf("%v: got %v, want %v", cell, got, want)
 		}
