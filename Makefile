@@ -80,6 +80,7 @@ faults: ## inject random faults for half an hour: kills, partitions, new address
 many: ## simulate 250 members, which needs 10 GB; then start 60 and 100 real nodes, and a class of 30, which needs Linux, root and an idle machine
 	GOMEMLIMIT=7GiB $(call measure,tests/simulation/laptop,TestMany)
 	$(call measure,cluster,TestMany)
+	$(call measure,bench/teamsize,TestCPUPerNode)
 	CAUCUS_MANY=60 $(call measure,tests/e2e,TestMany)
 	CAUCUS_MANY=100 $(call measure,tests/e2e,TestMany)
 	$(call measure,tests/e2e,TestClass)

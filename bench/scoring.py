@@ -28,6 +28,7 @@ FEATURES = 20
 TRAINING_ROWS = 5000
 IDLE = 0.05  # CPU seconds in a second
 GROUP_ROWS = 100_000
+REQUIRED = {"a live team, one training table, nothing lent": 5.0, "caucus.load(pack), three training tables": 2.1}
 
 
 def make_table(rows: int, seed: int) -> tuple[pd.DataFrame, pd.Series]:
@@ -92,9 +93,15 @@ def main(rows: int) -> None:
     direct = cost(lambda: [model.predict_proba(X) for model in models])
     print(f"{f'{rows:,} rows, direct library calls':58} {direct:.2f} CPU seconds")
 
+    too_slow = []
+
     def report(what: str, work: Callable[[], object], goal: float) -> None:
         ratio = cost(work) / direct
-        print(f"{what:58} {ratio:.2f} times; goal at most {goal}: {'met' if ratio <= goal else 'missed'}", flush=True)
+        limits = {"required": REQUIRED[what], "goal": goal} if what in REQUIRED else {"goal": goal}
+        verdicts = [f"{kind} at most {x}: {'met' if ratio <= x else 'missed'}" for kind, x in limits.items()]
+        print(f"{what:58} {ratio:.2f} times; {'; '.join(verdicts)}", flush=True)
+        if ratio > REQUIRED.get(what, ratio):
+            too_slow.append(what)
 
     def report_team(what: str, lend: bool, seeds: list[int]) -> None:
         with contextlib.ExitStack() as stack:
@@ -110,6 +117,8 @@ def main(rows: int) -> None:
     report("the CLI on Parquet, with reading and writing", lambda: run(*command), 1.5)
     report_team("three training tables", lend=True, seeds=[0, 3, 4])
     report_team("one training table, nothing lent", lend=False, seeds=[0, 0, 0])
+    if too_slow:
+        sys.exit(f"too slow: {'; '.join(too_slow)}. Was the machine idle?")
 
 
 if __name__ == "__main__":

@@ -17,7 +17,7 @@ import (
 )
 
 // TestMany starts as many nodes as CAUCUS_MANY says at once on one machine, and asks each of them. Then 10 are
-// killed, and start again.
+// killed, and start again. The times depend on the cores, so their goal is in bench/teamsize.
 func TestMany(t *testing.T) {
 	many, err := strconv.Atoi(os.Getenv("CAUCUS_MANY"))
 	if err != nil {
@@ -44,11 +44,8 @@ func TestMany(t *testing.T) {
 		}
 		return time.Since(start)
 	}
-	size, wantSeconds := fmt.Sprint(many, " nodes: "), 10.0
-	if many > 60 {
-		wantSeconds = 30
-	}
-	goal.AtMost(size+"start until each lists all", run(0).Seconds(), "s", wantSeconds)
+	size := fmt.Sprint(many, " nodes: ")
+	goal.Print(size+"start until each lists all", run(0).Seconds(), "s")
 	asked, all, slowest := time.Now(), 0, time.Duration(0)
 	for _, n := range nodes {
 		n.ready()
@@ -69,7 +66,7 @@ func TestMany(t *testing.T) {
 	for _, n := range nodes[many-10:] {
 		n.stop(syscall.SIGKILL)
 	}
-	goal.AtMost(size+"10 are killed, start again, and are back", run(many-10).Seconds(), "s", 15)
+	goal.Print(size+"10 are killed, start again, and are back", run(many-10).Seconds(), "s")
 	nodes[many-1].ready()
 	answer(t, fmt.Sprintf("ok %d/%d", many, many), nodes[0], nodes[many-1])
 }
