@@ -23,7 +23,7 @@ func Text(s string) Value { return table.Text(s) }
 func Parse(s string) Value { return table.Parse(s) }
 
 // ParseCell is like Parse, but keeps s as the value's original. Use it for values that are on their way to a model.
-func ParseCell(s string) Value { return table.Parse(s).WithOriginal(s) }
+func ParseCell(s string) Value { return table.ParseCell(s) }
 
 // Read parses v as a number in this column's format. It returns false if v is missing or not numeric.
 func (c *Column) Read(v Value) (float64, bool) {

@@ -9,7 +9,7 @@ type Properties struct {
 	InProcess bool
 	// Fast says that Predict needs no timeout.
 	Fast bool
-	// Small says that the model is Fast, and so small that one row takes about a millisecond at most.
+	// Small says that the model is Fast, and so small that other work may wait while it predicts one row.
 	Small bool
 	// PublicReasons says that its reasons for abstaining quote nothing of the training data but rounded ranges.
 	PublicReasons bool

@@ -43,6 +43,10 @@ const (
 	protocolDeflate = "caucus-1-deflate" // since 0.7.0; offered when dialling another machine
 	hello           = "caucus-hello"
 	firstRelease    = "0.1.0" // assumed for a peer whose certificate has no version
+
+	// Since 0.11.0, a direct session also offers each protocol with the frames of express.go.
+	protocolExpress        = "caucus-2"
+	protocolExpressDeflate = "caucus-2-deflate"
 )
 
 // A VersionError reports that two nodes have no protocol in common.
@@ -206,10 +210,12 @@ func (m *Manager) secure(ctx context.Context, raw net.Conn, s *session) (*tls.Co
 		conn = tls.Client(raw, config)
 	}
 	err = conn.HandshakeContext(ctx)
-	if err == nil && conn.ConnectionState().NegotiatedProtocol == hello {
+	agreed := conn.ConnectionState().NegotiatedProtocol
+	if err == nil && agreed == hello {
 		return nil, VersionError{s.name, s.program}
 	}
-	s.compresses = conn.ConnectionState().NegotiatedProtocol == protocolDeflate
+	s.compresses = agreed == protocolDeflate || agreed == protocolExpressDeflate
+	s.hasExpress = agreed == protocolExpress || agreed == protocolExpressDeflate
 	return conn, err
 }
 
@@ -255,10 +261,16 @@ func (m *Manager) verify(s *session, theirs *x509.Certificate) error {
 
 // protocols returns the protocol names that this side offers, the preferred one first.
 func (s *session) protocols() []string {
-	if s.dialled && !s.compresses {
+	offersDeflate := !s.dialled || s.compresses
+	switch isRelayed := s.via != ""; { // a write to a relay may block although the peer has read everything
+	case isRelayed && offersDeflate:
+		return []string{protocolDeflate, protocol, hello}
+	case isRelayed:
 		return []string{protocol, hello}
+	case offersDeflate:
+		return []string{protocolExpressDeflate, protocolDeflate, protocolExpress, protocol, hello}
 	}
-	return []string{protocolDeflate, protocol, hello}
+	return []string{protocolExpress, protocol, hello}
 }
 
 // runsTwice reports whether another process with the same key as s.peer is already connected. It pings the existing
@@ -282,6 +294,12 @@ func (m *Manager) multiplex(ctx context.Context, conn net.Conn, s *session) (err
 	if m.config.Tap != nil {
 		conn = tapped{conn, m.config.Tap()}
 	}
+	var express *expressConn
+	if s.hasExpress {
+		express = newExpressConn(conn)
+		conn = express
+		config.ReadBufSize = 0 // it has a buffer
+	}
 	var first net.Conn
 	if s.dialled {
 		s.Session, _ = yamux.Client(conn, config, nil) // cannot fail: the config is valid
@@ -292,6 +310,7 @@ func (m *Manager) multiplex(ctx context.Context, conn net.Conn, s *session) (err
 	}
 	if err == nil {
 		s.rpc = m.newRPCStream(s, first)
+		s.rpc.express = express
 	}
 	return err
 }

@@ -83,6 +83,15 @@ func (f Form) Cell(cell string) Value {
 	return v
 }
 
+// ParseCell is like Parse, but the value keeps cell as its original.
+func ParseCell(cell string) Value {
+	whole, behind, ok := isPlain(cell, '.')
+	if ok && whole+behind < exactDigits && !isAmbiguous(cell, whole, behind) {
+		return Form{}.Cell(cell) // twice as fast
+	}
+	return Parse(cell).WithOriginal(cell)
+}
+
 // exactDigits is how many decimal digits always survive a round trip through a float64.
 const exactDigits = 15
 

@@ -25,3 +25,17 @@ func TestARawNumberEqualsItsParsedCell(t *testing.T) {
 		}
 	}
 }
+
+func FuzzParseCellKeepsItsOriginal(f *testing.F) {
+	for _, cell := range []string{
+		"5.1", "5.10", "-0", "0.0", "007", "2.155", "0.155", "1234.567", ".5", "5.", "-", "-.", "", " 7", "1e3", "NA",
+		"99999999999999", "0.0000000000001", "8.9160006353604031", "12345678901234567890",
+	} {
+		f.Add(cell)
+	}
+	f.Fuzz(func(t *testing.T, cell string) {
+		if got, want := ParseCell(cell), Parse(cell).WithOriginal(cell); got != want {
+			t.Errorf("%q: got %#v, want %#v", cell, got, want)
+		}
+	})
+}

@@ -135,7 +135,7 @@ func missingLosses(m *team.Member, rows []ml.Row, weighAlone bool) []float64 {
 func (r *Round) prepare(v *Voter, given []ml.Row) bool {
 	m, whyNot := r.answerer(v.Member)
 	var found Lookup
-	if _, isStored := m.Model.(team.LentPredictions); isStored && !r.excludes(m) {
+	if _, isStored := m.Model.(team.LentPredictions); isStored && !r.excludes(m) { // the call grows the stack
 		m, found = r.fallBackToLiveModel(m, given)
 	}
 	switch {

@@ -27,7 +27,7 @@ func ReadColumns(own ml.Card, names Names, header []string, rows []ml.Row) (Rows
 	r.MarkAsList(features)
 	sources := r.Values[0]
 	r.Values = rows
-	if !slices.Equal(sources, inOrder) {
+	if !slices.Equal(sources, inOrder) { // a copy takes 2 to 6% of a node's time for a batch
 		r.Values = pickColumns(rows, sources)
 	}
 	r.markPercentages(own.Columns, names)

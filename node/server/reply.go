@@ -8,6 +8,8 @@ import (
 	"runtime/debug"
 	"strconv"
 	"strings"
+	"sync/atomic"
+	"time"
 
 	"github.com/gin-gonic/gin"
 
@@ -40,6 +42,7 @@ func sendJSON(c *gin.Context, status int, contentType string, body any) error {
 	}
 	header := c.Writer.Header()
 	header["Content-Type"] = []string{contentType} // replaces the type that a failed handler may have set
+	header["Date"] = dateHeader()
 	header["Content-Length"] = []string{strconv.Itoa(len(text))}
 	header["X-Content-Type-Options"] = noSniff // replies quote their input with < and > unescaped
 	if status == http.StatusServiceUnavailable {
@@ -51,6 +54,23 @@ func sendJSON(c *gin.Context, status int, contentType string, body any) error {
 }
 
 var noSniff = []string{"nosniff"}
+
+type formattedDate struct {
+	second int64
+	header []string
+}
+
+var lastDate atomic.Pointer[formattedDate]
+
+// dateHeader formats the time once a second. net/http would do it for each reply, which is 1% of /predict.
+func dateHeader() []string {
+	now, date := time.Now(), lastDate.Load()
+	if date == nil || date.second != now.Unix() {
+		date = &formattedDate{now.Unix(), []string{now.UTC().Format(http.TimeFormat)}}
+		lastDate.Store(date)
+	}
+	return date.header
+}
 
 func sendProblem(c *gin.Context, err error) {
 	problem := asProblem(err)

@@ -58,3 +58,21 @@ func FuzzARequestHasNoMoreValuesThanBytes(f *testing.F) {
 		}
 	})
 }
+
+func TestOnlyOneNewRowMayBeAnsweredInline(t *testing.T) {
+	row := ml.Row{ml.Number(5.1), ml.Text("red")}
+	for name, c := range map[string]struct {
+		request []byte
+		want    bool
+	}{
+		"one row":       {voteRequest{rows: []ml.Row{row}, isGuest: true}.encode(false), true},
+		"two rows":      {voteRequest{rows: []ml.Row{row, row}}.encode(false), false},
+		"an evaluation": {voteRequest{rows: []ml.Row{row}, outOfFold: true}.encode(false), false},
+		"an old layout": {encodeRows([]ml.Row{row}, true, false), false},
+		"nothing":       {nil, false},
+	} {
+		if got := isOneNewRow(c.request); got != c.want {
+			t.Errorf("%s: got %t", name, got)
+		}
+	}
+}
