@@ -101,9 +101,10 @@ func (p *packed) near(point, work []float64, reach func() float64, try func(i in
 	for shift := 0; shift < 54; shift += p.bits {
 		ones |= 1 << shift
 	}
-	first, largest := int64(1)<<(p.bits-1), p.maxNorm()*p.maxNorm()
+	maxNorm := p.maxNorm()
+	first, largest := int64(1)<<(p.bits-1), maxNorm*maxNorm
 	lift := func() int64 { // an offset: added to the products, it sets the top bit of each field whose point may be in reach
-		least := (far*(1-1e-9)-reach())/2/(p.unit*unit) - p.maxNorm()*(p.off+off) - 1 // with a margin for rounding
+		least := (far*(1-1e-9)-reach())/2/(p.unit*unit) - maxNorm*(p.off+off) - 1 // with a margin for rounding
 		return (first - int64(max(-largest, min(least, largest+1)))) * ones
 	}
 	add := lift()
