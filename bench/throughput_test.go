@@ -43,7 +43,11 @@ func TestThroughput(t *testing.T) {
 	}
 	for _, c := range cases {
 		for i, connections := range []int{1, 32} {
-			rates := ratesInTurn(t, connections, c.now, c.old, c.baseline, c.oldBaseline)
+			rounds := 15
+			if c.required == 0 {
+				rounds = 5
+			}
+			rates := ratesInTurn(t, rounds, connections, c.now, c.old, c.baseline, c.oldBaseline)
 			gain, ratio := rates.of(c.now, c.old), rates.of(c.now, c.baseline)
 			what := fmt.Sprintf("%s, wrk -c%d", c.what, connections)
 			unit := fmt.Sprintf("%s; %s: %.2f", ratio.Unit(), untuned, rates.of(c.old, c.oldBaseline).Median())
@@ -131,10 +135,10 @@ func writeFile(t *testing.T, name, content string) (path string) {
 // rates has each load's requests per second, by round.
 type rates map[load][]float64
 
-// ratesInTurn measures some loads in seven rounds, each of which begins with another one.
-func ratesInTurn(t *testing.T, connections int, loads ...load) rates {
+// ratesInTurn measures some loads in an odd number of rounds, each of which begins with another one.
+func ratesInTurn(t *testing.T, rounds, connections int, loads ...load) rates {
 	measured := rates{}
-	for round := range 7 {
+	for round := range rounds {
 		for i := range loads {
 			if l := loads[(round+i)%len(loads)]; len(measured[l]) == round {
 				measured[l] = append(measured[l], rate(t, l, connections))
