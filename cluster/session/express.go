@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net"
 	"sync/atomic"
+	"time"
 )
 
 // Most of a small vote's time goes to waking threads, as it passes from one goroutine of yamux to the next. So on a
@@ -91,6 +92,10 @@ func (c *expressConn) readExpress() error {
 	c.confirmed.Store(confirmed)
 	return rpc.read(c.in)
 }
+
+// SetWriteDeadline does nothing. yamux renews a deadline only for its own frames, so an express frame could miss it. A
+// WebSocket ignores it as well, and Manager.Check ends a session that is stuck.
+func (c *expressConn) SetWriteDeadline(time.Time) error { return nil }
 
 // Write sends a whole frame.
 func (c *expressConn) Write(frame []byte) (int, error) {

@@ -69,8 +69,8 @@ func (m *Model) Properties() ml.Properties {
 }
 
 // hasSmallTable reports whether the training table has few cells, once it is one-hot encoded. That bounds the work for
-// one row: a knn may scan them all. At the limit, each kind takes under 20 µs with its defaults: see
-// BenchmarkSmallModels.
+// one row: a knn may scan them all. At the limit, each kind takes under 20 µs with its defaults and three classes
+// (BenchmarkSmallModels). A forest of thousands of trees can take a millisecond.
 func (m *Model) hasSmallTable() bool {
 	const maxCells = 100_000
 	width := len(m.classifier.Vocabulary)

@@ -68,3 +68,12 @@ def test_training_rows_are_those_with_a_known_hash(distinct: int) -> None:
     asked = [own[:20] + other for own, other in zip(known, new)]
     hashes = set(map(hash, zip(*known)))
     assert TrainingRows(known).find(asked) == [hash(row) in hashes for row in zip(*asked)]
+
+
+def test_probabilities_that_are_none_fail_only_their_rows() -> None:
+    class Picky(LogisticRegression):
+        def predict_proba(self, rows: Any) -> Any:
+            return None if (rows.a > 100).any() else super().predict_proba(rows)
+
+    votes = Model(Picky().fit(X, CLASSES), X, CLASSES).predict([[0.5, 0.0, 0.0], [200.0, 0.0, 0.0]])
+    assert len(votes[0]["probabilities"]) == 3 and "error" in votes[1]
