@@ -71,7 +71,7 @@ func TestBuiltInModelsConform(t *testing.T) {
 				continue
 			}
 			t.Run(kind, func(t *testing.T) {
-				want := ml.Properties{InProcess: true, Fast: true, PublicReasons: true, Lendable: kind != "knn"}
+				want := ml.Properties{InProcess: true, Fast: true, Small: true, PublicReasons: true, Lendable: kind != "knn"}
 				checkModel(t, must(train.New(t.Context(), data, train.Options{Kind: kind})), petals, want)
 			})
 		}
