@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"caucus/node/api"
@@ -38,6 +39,9 @@ type removal struct {
 
 // removeMember returns the removal, or nothing if the node has refused it.
 func (s *scenario) removeMember(p, victim *person, keepOffline bool) ([]removal, error) {
+	if !s.isRacing {
+		synctest.Wait() // else a goodbye of this instant could arrive between the list and the removal
+	}
 	before, err := p.API().Members(s.t.Context())
 	if err != nil {
 		return nil, err
