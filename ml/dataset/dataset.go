@@ -98,6 +98,11 @@ func (t *Dataset) Keys() []uint64 {
 	if len(t.hashes) == t.Len() {
 		return rowmatch.ShuffleKeys(slices.Clone(t.hashes))
 	}
+	return t.FeatureKeys()
+}
+
+// FeatureKeys is like Keys, but hashes only the features and the target, and so no row numbers or ids.
+func (t *Dataset) FeatureKeys() []uint64 {
 	hashes := make([]uint64, t.Len())
 	for i := range hashes {
 		hashes[i] = rowmatch.ValueHash(t.Row(i), t.TargetText(i))

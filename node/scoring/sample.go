@@ -48,8 +48,9 @@ func (e *Evaluator) chooseSample() {
 		return
 	}
 	var err error
-	if e.sample, err = sample.Choose(e.team.Folder, e.Table.Keys()); err != nil {
-		e.team.Log.Warn("cannot save which rows teammates get; this is retried", "error", err)
+	e.sample, err = sample.Choose(e.team.Folder, sample.Keys{Cells: e.Table.Keys(), Features: e.Table.FeatureKeys()})
+	if err != nil {
+		e.team.Log.Warn("cannot save which rows teammates get, so none are sent yet", "error", err)
 	}
 }
 

@@ -28,49 +28,70 @@ const (
 	minKept   = 20            // a table with fewer of the chosen rows is another table
 )
 
-// A choice is the content of savedFile.
-type choice struct {
-	Secret    string   `json:"secret"`
-	TableRows int      `json:"table_rows"`
-	Rows      []int    `json:"rows"`  // indexes in the table
-	Keys      []uint64 `json:"keys"`  // the hash of each of Rows
-	Drawn     int      `json:"drawn"` // includes the rows that have since been edited or deleted
+// Keys has two distinct hashes for each row, by which it is recognised after an edit of its table.
+type Keys struct {
+	Cells    []uint64 `json:"keys"`         // of the row in the file; these outlast a new choice of features
+	Features []uint64 `json:"feature_keys"` // of its features and target; these outlast new row numbers
 }
 
-// Choose returns the indexes of the sample, in the order in which to send them. keys has a distinct hash for each row of
-// the table. After an error the rows are still valid, and saving is retried.
-func Choose(folder *state.Folder, keys []uint64) ([]int, error) {
-	var saved choice
-	text, _ := os.ReadFile(folder.Path(savedFile)) // without the file, the key draws the same rows of the same table
-	if json.Unmarshal(text, &saved) != nil {
-		saved = choice{}
-	}
+// A choice is the content of savedFile.
+type choice struct {
+	Secret    string `json:"secret"`
+	TableRows int    `json:"table_rows"`
+	Rows      []int  `json:"rows"` // indexes in the table
+	Keys             // of each of Rows
+	Drawn     int    `json:"drawn"` // includes the rows that have since been edited or deleted
+}
+
+// Choose returns the indexes of the sample, in the order in which to send them. It returns none if it cannot save them,
+// since the next start could then choose others.
+func Choose(folder *state.Folder, keys Keys) ([]int, error) {
+	saved, text := read(folder.Path(savedFile))
 	next := saved.findIn(keys)
-	next.Secret = cmp.Or(saved.Secret, secretOfOtherNodes(folder), newSecret(folder))
+	secret := saved.Secret
+	// A notebook starts a new node for each type of model, and all should send the same rows.
+	for _, other := range choicesOfAllNodes(folder) {
+		secret = cmp.Or(secret, other.Secret)
+		found := other.findIn(keys)
+		if found.Drawn > next.Drawn && hasHalf(found.Rows, found.Drawn) {
+			next = found
+		}
+	}
+	next.Secret = cmp.Or(secret, newSecret(folder))
 	next = next.filledUp(keys)
 	newText, _ := json.Marshal(next) // cannot fail for numbers
 	if slices.Equal(newText, text) {
 		return next.Rows, nil
 	}
-	return next.Rows, folder.WriteOrRetry(savedFile, newText)
+	if err := folder.WriteOrRetry(savedFile, newText); err != nil {
+		return nil, err
+	}
+	return next.Rows, nil
 }
 
 // IsChosen reports whether a node has a saved choice, which Choose must then keep up to date.
 func IsChosen(folder *state.Folder) bool { return state.Exists(folder.Path(savedFile)) }
 
-// secretOfOtherNodes returns the secret of one of the user's other nodes, or "". A notebook starts a new node for each
-// type of model, and all should send the same rows.
-func secretOfOtherNodes(folder *state.Folder) string {
+// read returns a saved choice with its text. A missing or damaged file gives an empty choice: the key then draws the same
+// rows of the same table.
+func read(path string) (c choice, text []byte) {
+	text, _ = os.ReadFile(path)
+	if json.Unmarshal(text, &c) != nil {
+		return choice{}, nil
+	}
+	return c, text
+}
+
+// choicesOfAllNodes returns the saved choice of each node of this user.
+func choicesOfAllNodes(folder *state.Folder) (all []choice) {
 	root := filepath.Dir(folder.Path(""))
-	nodes, _ := os.ReadDir(root) // after an error, this node has a secret of its own
+	nodes, _ := os.ReadDir(root) // after an error, this node chooses alone
 	for _, node := range nodes {
-		var other choice
-		text, _ := os.ReadFile(filepath.Join(root, node.Name(), savedFile))
-		if json.Unmarshal(text, &other) == nil && other.Secret != "" {
-			return other.Secret
+		if c, _ := read(filepath.Join(root, node.Name(), savedFile)); c.Secret != "" {
+			all = append(all, c)
 		}
 	}
-	return ""
+	return all
 }
 
 func newSecret(folder *state.Folder) string {
@@ -78,32 +99,43 @@ func newSecret(folder *state.Folder) string {
 }
 
 // findIn returns the chosen rows as they stand in a table that may have been edited, without their Keys.
-func (c choice) findIn(keys []uint64) choice {
+func (c choice) findIn(keys Keys) choice {
+	rows := indexesOf(c.Cells, keys.Cells)
+	renumbered := indexesOf(c.Features, keys.Features)
+	if len(renumbered) > len(rows) && hasHalf(renumbered, len(c.Rows)) {
+		rows = renumbered
+	}
+	isOutside := func(row int) bool { return row < 0 || row >= len(keys.Cells) }
+	hasOtherColumns := c.TableRows == len(keys.Cells) && !hasHalf(rows, len(c.Rows))
+	switch {
+	case hasOtherColumns:
+		return choice{Rows: slices.DeleteFunc(c.Rows, isOutside), Drawn: c.Drawn}
+	case len(rows) < minKept:
+		return choice{}
+	}
+	return choice{Rows: rows, Drawn: c.Drawn}
+}
+
+func hasHalf(rows []int, of int) bool { return 2*len(rows) >= of }
+
+// indexesOf returns the index in keys of each wanted key that is there.
+func indexesOf(wanted, keys []uint64) (rows []int) {
 	rowOf := make(map[uint64]int, len(keys))
 	for row, key := range keys {
 		rowOf[key] = row
 	}
-	found := choice{Drawn: c.Drawn}
-	for _, key := range c.Keys {
+	for _, key := range wanted {
 		if row, ok := rowOf[key]; ok {
-			found.Rows = append(found.Rows, row)
+			rows = append(rows, row)
 		}
 	}
-	isOutside := func(row int) bool { return row < 0 || row >= len(keys) }
-	hasOtherColumns := c.TableRows == len(keys) && 2*len(found.Rows) < len(c.Keys)
-	switch {
-	case hasOtherColumns:
-		return choice{Rows: slices.DeleteFunc(c.Rows, isOutside), Drawn: c.Drawn}
-	case len(found.Rows) < minKept:
-		return choice{}
-	}
-	return found
+	return rows
 }
 
 // filledUp returns c with further rows, until MaxRows have been drawn.
-func (c choice) filledUp(keys []uint64) choice {
+func (c choice) filledUp(keys Keys) choice {
 	random := rand.NewChaCha8(sha256.Sum256([]byte(c.Secret)))
-	ranks := make([]uint64, len(keys))
+	ranks := make([]uint64, len(keys.Cells))
 	for row := range ranks {
 		ranks[row] = random.Uint64()
 	}
@@ -114,7 +146,7 @@ func (c choice) filledUp(keys []uint64) choice {
 			c.Drawn++
 		}
 	}
-	c.TableRows = len(keys)
-	c.Keys = table.Pick(keys, c.Rows)
+	c.TableRows = len(keys.Cells)
+	c.Keys = Keys{Cells: table.Pick(keys.Cells, c.Rows), Features: table.Pick(keys.Features, c.Rows)}
 	return c
 }
