@@ -16,7 +16,12 @@ type Stored struct {
 	ended   Settings  // those entries that no longer apply; one applies again once it is edited
 	covered Settings  // saved restrictions that a variable overrides until the node stops
 	call    *Settings // what a notebook's node runs with, most of which ends with it; nil for other nodes
+
+	isTableEdited bool // the --config file now names another table or target than the node last ran with
 }
+
+// tableKeys are the settings that name a table and its target.
+var tableKeys = []Key{Data, Sheet, Label}
 
 // A Result is the outcome of a change.
 type Result struct {
@@ -34,7 +39,7 @@ type Result struct {
 //
 //   - An omitted setting stays, unless its table or model is replaced (scope.go).
 //   - An omitted restriction stays even then. Only a script or request that replaces one table by another ends Drop.
-//   - A link to another team ends an omitted SendRows.
+//   - A link to another team, or another table in the --config file, ends an omitted SendRows.
 //   - Invitations and the user's other nodes only tighten.
 //   - A notebook saves and restores only the restrictions, and the weighting that was changed while the node ran.
 func Apply(stored Stored, c Change) Result {
@@ -64,7 +69,7 @@ func apply(stored Stored, c Change) (r Result) {
 	given, added, invited := c.split()
 	before := stored.Effective
 	if given.Config != "" { // a new file replaces the old one
-		stored = Stored{Effective: stored.Saved(), file: c.File}
+		stored = stored.withNewFile(c.File, given)
 	}
 	earlier := stored.Effective
 	if earlier.Source(Model) == Implied && given.Model == "" {
@@ -82,9 +87,9 @@ func apply(stored Stored, c Change) (r Result) {
 			r.Notes = append(r.Notes, turnedOffNote(k, "table or model"))
 		}
 	}
-	if c.OtherTeam && now.SendRows && !given.Has(SendRows) {
+	if scope := stored.sendingEndsWith(c, now); scope != "" {
 		now = now.Merge(now.Only(SendRows).Reset())
-		r.Notes = append(r.Notes, turnedOffNote(SendRows, "team"))
+		r.Notes = append(r.Notes, turnedOffNote(SendRows, scope))
 	}
 	r.Kept = Stored{Effective: now}.Saved().Without(given.Keys()...).Where(now.IsOn)
 
@@ -110,6 +115,19 @@ func apply(stored Stored, c Change) (r Result) {
 		r.Settings.Listen = host + ":" // the node tries its last port, and another if that is busy
 	}
 	return r
+}
+
+// sendingEndsWith returns "team" or "table" if SendRows was set for another one, and else "".
+func (s Stored) sendingEndsWith(c Change, now Settings) string {
+	switch {
+	case !now.SendRows || c.Given().Has(SendRows):
+		return ""
+	case c.OtherTeam:
+		return "team"
+	case s.isTableEdited && now.Source(SendRows) != FromFile:
+		return "table"
+	}
+	return ""
 }
 
 // columns returns the names in the restrictions.

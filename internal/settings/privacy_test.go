@@ -149,6 +149,42 @@ func TestSendRowsLastsForOneTableAndTeam(t *testing.T) {
 	}
 }
 
+func TestSavedSettingsLastForTheTableOfTheConfigFile(t *testing.T) {
+	const monday = "data: a.csv\nlabel: y\nsheet: s\n"
+	for name, c := range map[string]struct {
+		file, line     string
+		sends, ignores bool
+	}{
+		"a restart keeps both":              {monday, "", true, true},
+		"the same file keeps both":          {monday, "--config c.yaml", true, true},
+		"another table ends sending":        {"data: b.csv\nlabel: y\nsheet: s\n", "", false, true},
+		"another sheet ends sending":        {"data: a.csv\nlabel: y\nsheet: t\n", "", false, true},
+		"another target ends sending":       {"data: a.csv\nlabel: z\nsheet: s\n", "", false, true},
+		"a named file with another table":   {"data: b.csv\n", "--config c.yaml", false, false},
+		"sending is stated for a new table": {"data: b.csv\n", "--send-rows", true, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			root := t.TempDir()
+			t.Chdir(root)
+			putFile(t, "a.csv", "")
+			putFile(t, "b.csv", "")
+			putFile(t, "c.yaml", monday)
+			start(t, root, "--config c.yaml --send-rows --ignore ward")
+			putFile(t, "c.yaml", c.file)
+			today, notes := start(t, root, c.line)
+			tomorrow, _ := start(t, root, "")
+			for _, all := range []string{today, tomorrow} {
+				if strings.Contains(all, "send-rows=true") != c.sends || strings.Contains(all, "ignore=ward") != c.ignores {
+					t.Errorf("it runs with %s", all)
+				}
+			}
+			if (len(notes) == 0) != c.sends {
+				t.Errorf("notes: %q", notes)
+			}
+		})
+	}
+}
+
 func TestInvitationCannotTurnOnSendRows(t *testing.T) {
 	t.Parallel()
 	if invited := settings.ParseInvitation("caucus serve --send-rows --join http://a:1"); !invited.IsEmpty() {

@@ -37,6 +37,7 @@ func (l *Last) readRecord(file string) {
 	l.ended, _ = f.Ended.parse(FromFile)
 	saved = l.restore(saved, f.Backup != nil, isDamaged, isFileLost)
 	l.Effective = l.effective(saved, f)
+	l.isTableEdited = saved.Config != "" && l.Effective.Absolute().namesOtherTable(l.Privacy)
 	l.Task = f.Task
 	l.Script = f.Script
 	l.Name = f.Name

@@ -22,6 +22,10 @@ func (s Settings) changes(earlier Settings, k Key) bool {
 	return s.Has(k) && s.Text(k) != earlier.Text(k)
 }
 
+func (s Settings) namesOtherTable(earlier Settings) bool {
+	return slices.ContainsFunc(tableKeys, func(k Key) bool { return s.Text(k) != earlier.Text(k) })
+}
+
 // ends returns the earlier settings that s makes obsolete.
 func (s Settings) ends(earlier Settings) (ended []Key) {
 	for _, k := range s.Only(modelKeys...).Keys() {

@@ -35,7 +35,19 @@ func (s Stored) with(now Settings) Stored {
 	})
 	s.covered = s.Saved().Restrictions().Where(func(k Key) bool { return now.Source(k) == FromEnvironment })
 	s.Effective = now.Without(KeysWith(OneStart)...)
+	s.isTableEdited = false
 	return s
+}
+
+// withNewFile returns s without the entries of its old --config file. Those that name the table stay if given repeats
+// them, so that the saved settings for that table do not end.
+func (s Stored) withNewFile(file, given Settings) Stored {
+	kept := s.Saved()
+	if !s.isTableEdited {
+		repeated := s.Effective.Only(tableKeys...).Where(func(k Key) bool { return given.Has(k) && !given.changes(s.Effective, k) })
+		kept = repeated.Merge(kept)
+	}
+	return Stored{Effective: kept, file: file, isTableEdited: s.isTableEdited}
 }
 
 // withFile returns the saved settings over the current entries of their --config file. An edit of the file that adds to
