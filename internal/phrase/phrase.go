@@ -13,7 +13,7 @@ func Similar(word string, words []string) string {
 	}
 	best, least := "", (1+len(word))/3
 	for _, w := range words {
-		if d := distance(strings.ToLower(word), strings.ToLower(w)); d <= least {
+		if d := Distance(strings.ToLower(word), strings.ToLower(w)); d <= least {
 			best, least = w, d-1
 		}
 	}
@@ -25,8 +25,8 @@ func Similar(word string, words []string) string {
 	return best
 }
 
-// distance returns the Levenshtein distance between a and b.
-func distance(a, b string) int {
+// Distance returns the Levenshtein distance between a and b.
+func Distance(a, b string) int {
 	from, to := []rune(a), []rune(b)
 	row := make([]int, len(to)+1)
 	for j := range row {

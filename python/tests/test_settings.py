@@ -157,11 +157,13 @@ def test_set_refuses_a_misspelled_drop(share: Share) -> None:
     assert has(node, drop=[])
 
 
-def test_set_warns_of_a_drop_that_is_no_feature(share: Share) -> None:
-    node = share(LINEAR, X, y, name="a")
-    with pytest.warns(UserWarning, match="no feature phone to drop"):
-        node.set(drop="phone")
-    assert has(node, drop=["phone"])
+@pytest.mark.parametrize("column", ["phone", "wage", "diagnosis2", "weight"])
+def test_set_warns_of_a_drop_that_is_no_feature(share: Share, column: str) -> None:
+    table = X.assign(age=X.a + 1, diagnosis1=X.b + 1, height=X.c + 1)
+    node = share(lambda rows: rows.a > 0, table, y, name="a")
+    with pytest.warns(UserWarning, match=f"no feature {column} to drop"):
+        node.set(drop=column)
+    assert has(node, drop=[column])
 
 
 @pytest.mark.parametrize("target", [y, None], ids=["with y", "without y"])
