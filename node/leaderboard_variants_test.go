@@ -79,7 +79,7 @@ func testTeammatesWithOtherTablesAreScoredIfPossible(t *simulation.T) {
 		return lines
 	}
 	const cannot = "cannot be evaluated on its own training rows"
-	want := []string{"boost 0 200 " + cannot, "linear 200 200 ", "svm 200 0 its lent model voted. If that was trained on these rows, the score is optimistic", "tree 0 0 not evaluated: has another table, and has lent no model"}
+	want := []string{"boost 0 200 " + cannot, "linear 200 200 ", "svm 200 0 its lent model voted. If that was trained on these rows, the score is optimistic", "tree 0 0 not evaluated: another table, and no lent model"}
 	eventually(t, fmt.Sprint(want, "[tree] patients.csv"), func() string {
 		e := scoreboard(t, n, 4)
 		return fmt.Sprint(show(e), fmt.Sprint(e.Unasked, " ", e.File))

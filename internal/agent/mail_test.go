@@ -52,7 +52,7 @@ func TestSwappedClassesAreDetectedInLentPredictions(t *testing.T) {
 			t.Errorf("want bo to count, and cy not: %+v", answer)
 		}
 		ana.has(ana.send("GET /members", ""), "class labels swapped")
-		ana.has(ana.send("GET /evaluate", ""), "has lent only predictions. Its class labels seem swapped")
+		ana.has(ana.send("GET /evaluate", ""), "and only lent predictions. Its class labels seem swapped")
 	})
 }
 

@@ -48,7 +48,7 @@ const (
 const (
 	Auto     = "auto"     // weighted by the row's similarity to each member's training rows, and by measured accuracy
 	Majority = "majority" // all votes count the same
-	Soft     = "soft"     // the mean of the probabilities
+	Soft     = "soft"     // the mean of the probabilities; in regression, the trimmed mean
 	Learnt   = "learnt"   // the mean of the probabilities, with weights learned from labelled rows
 )
 
@@ -64,7 +64,7 @@ type Question struct {
 
 // Options control how /consensus collects and combines the votes. In a GET they are query parameters.
 type Options struct {
-	Method  string `json:"method,omitempty" query:"method" enum:"auto,majority,soft,learnt" description:"auto (default): weight by similarity and learned weight; learnt: by learned weight; soft, majority: equal weights"`
+	Method  string `json:"method,omitempty" query:"method" enum:"auto,majority,soft,learnt" description:"auto (default): weight by similarity and learned weight; learnt: by learned weight; soft: the mean probability; majority: the most votes. In regression, all trim the mean"`
 	Quorum  int    `json:"quorum,omitempty" query:"quorum" description:"fail with status 503 if fewer members vote"`
 	Timeout string `json:"timeout,omitempty" query:"timeout" description:"how long to wait for votes, such as 2s; at most 1m, or 1h with the password"`
 	Wait    string `json:"wait,omitempty" query:"wait" enum:"all" description:"all: wait for every vote, even if the class is already decided or a member is slow"`

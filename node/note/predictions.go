@@ -29,7 +29,7 @@ const lostVotes = "{{if .scored}}, so these predictions lack votes that the lead
 var (
 	MissingFeatures = warning("missing_features", `{{with .members}}{{ifOne . "the model" "the models"}} of {{names .}} `+
 		`{{ifOne . "needs" "need"}}{{else}}your model needs{{end}} {{list .features}}, which {{ifOne .features "is" "are"}} missing`+
-		"{{if .empty}} in most or all rows{{end}}{{if .key}}. Predictions can be much worse than the validation score{{end}}"+
+		"{{if .empty}} or unusable in most or all rows{{end}}{{if .key}}. Predictions can be much worse than the validation score{{end}}"+
 		`{{with .typo}}. Is {{printf "%.100q" .}} a typo?{{end}}`).public()
 	UnusedColumns = warning("unused_columns", "no model receives these columns: {{list .columns}}").public()
 	OneHot        = warning("one_hot", `one-hot columns such as {{printf "%.100q" .column}} were decoded. `+

@@ -51,7 +51,7 @@ var (
 
 	FittedOnFile  = warning("fitted_on_file", "these rows match labelled rows that the weights were fitted on, so the ensemble's score may be optimistic")
 	WithoutTarget = warning("without_target", `skipped {{rows .rows ""}} without a target`)
-	ScoredWithout = warning("scored_without", "{{.member}} was scored without {{.columns}}, which its model uses and some or all of these rows lack")
+	ScoredWithout = warning("scored_without", "{{.member}} was scored without {{.columns}}, which its model uses, but did not get for some or all of these rows")
 
 	KnownPersons = warning("known_persons", `{{rows .rows "new "}}`+knownPersons)
 	EqualRows    = hint("equal_rows", `{{rows .rows ""}}`+equalRows)
@@ -71,7 +71,7 @@ const (
 var (
 	Offline  = hint("offline", "offline")
 	Fitting  = hint("fitting", "not evaluated yet: it is still cross-validating its model")
-	NotAsked = hint("not_asked", "not evaluated: has another table, and has lent {{if .answers}}only predictions{{else}}no model{{end}}"+
+	NotAsked = hint("not_asked", "not evaluated: another table, and {{if .answers}}only lent predictions{{else}}no lent model{{end}}"+
 		"{{if .swapped}}. Its class labels seem swapped, so it has no weight{{end}}")
 	MissedTest    = hint("missed_test", "not evaluated: it is offline, and has not predicted the current test set")
 	NoAnswer      = hint("no_answer", "no prediction for any row")

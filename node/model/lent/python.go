@@ -53,7 +53,7 @@ func CheckFile(ctx context.Context, file []byte, m ml.Model, rows []ml.Row) erro
 		return err
 	}
 	if n := countMismatches(originals, copies); float64(n) > maxMismatch*float64(len(asked)) {
-		return fmt.Errorf("its ONNX conversion predicts differently for %d of %d checked rows", n, len(asked))
+		return fmt.Errorf("its exported copy predicts differently for %d of %d checked rows", n, len(asked))
 	}
 	return nil
 }
