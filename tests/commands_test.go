@@ -11,13 +11,13 @@ import (
 	"image/color"
 	"image/jpeg"
 	"io"
-	"math"
 	"math/rand/v2"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -33,26 +33,25 @@ cd "$FILES"
 export CAUCUS_NEARBY=false
 nodes=0
 stop() { kill $(jobs -p) 2>/dev/null || true; wait; }
-trap stop EXIT
+trap 'stop; cat node* 2>/dev/null || true' EXIT
 caucus() {
 	set -- "${@/#LINK/${link:-}}"
 	case $* in
-	serve) stop ;; # this is how one starts the next day
-	serve*--hand-out*) stop ;; # and this, another lesson
+	serve | serve\ --name\ ana) stop ;; # this is how one starts the next day
 	serve*--with=) stop ;; # and this, a lab without its files
-	up\ --data*) stop ;; # and this, another demo
-	aggregate*) # the reader tries it with the demo, and then starts three apps in its place
-		command caucus "$@" 2>&1
+	serve\ titanic.csv\ --label\ Survived | serve\ reviews.csv*) stop ;; # and this, a node with other data
+	aggregate) # the reader tries it with the demo, and then starts three apps in its place
+		answers | command caucus aggregate 2>&1
 		stop
-		type -P flask || { echo "this test needs Flask: apt-get install python3-flask"; return 1; }
-		for port in 5001 5002 5003; do flask --app app run --port $port; done
-		command caucus "$@" 2>&1
+		port=5000
+		for app in knn forest svm; do flask --app $app run --port $((++port)); done
+		answers | command caucus aggregate 2>&1
 		return
 		;;
 	up* | serve*) ;;
 	monitor*--no-follow) command caucus "$@"; return ;;
 	monitor*) command caucus "$@" & return ;;
-	export* | privacy*.caucus) command caucus "$@"; return ;; # these need no node
+	aggregate* | export* | privacy\ *.*) command caucus "$@"; return ;; # these need no node
 	weights\ --node\ knn) # the tutorial's reader sees the app get muted
 		for _ in $(seq 600); do
 			if command caucus members --node knn 2>&1 | grep muted >/dev/null; then break; fi
@@ -72,7 +71,7 @@ caucus() {
 	for _ in $(seq 600); do
 		if [[ $* == *--hand-out* ]]; then
 			if link=$(grep -o 'http://[^ "]*#join=[^ "]*' "node$nodes"); then return; fi
-		elif [[ $* == *--upstream*--join* || $* == up ]]; then
+		elif [[ $* == *--join* || $* == up* ]]; then
 			if grep -q 'You are in' "node$nodes"; then return; fi
 		elif [[ $* == 'serve --name tree' ]]; then # the tutorial's reader sees it catch up
 			if command caucus monitor --node tree --no-follow 2>&1 | grep 'by repair' >/dev/null; then return; fi
@@ -84,36 +83,35 @@ caucus() {
 	return 1
 }
 curl() { command curl --fail --silent --show-error "$@"; }
+answers() { printf '%s\n' localhost:500{1,2,3} 6.3 2.5 4.9 1.5; }
 flask() {
-	command flask "$@" >/dev/null 2>&1 &
-	curl --retry 60 --retry-delay 1 --retry-connrefused "localhost:${!#}/predict?feature2=1"
+	"$PYTHON" -c "import flask" || { echo "this test needs Flask: apt-get install python3-flask"; return 1; }
+	"$PYTHON" -m flask "$@" >/dev/null 2>&1 &
+	curl --retry 60 --retry-delay 1 --retry-connrefused "localhost:${!#}/predict?feature0=5&feature1=3&feature2=1&feature3=1"
 }
 go() { shift 2; caucus "$@"; } # go run ./cmd/caucus: the program is built already
 `
 
 // beforeCommands has what other people have done before the reader of a document begins.
 var beforeCommands = map[string]string{
-	"multi-site.md": `
-head -n 100 new-patients.csv >south.csv
-sed 2,100d new-patients.csv >west.csv
-for clinic in south west; do
-	caucus export $clinic.csv --label diagnosis --drop birthday --groups 20 --members-only --model linear --save $clinic.caucus
-done
-`,
-	"model-servers.md": "caucus up\n",
-	"batch-prediction.md": `
+	"docs/guides/prediction.md": `
 cut -d, -f1,2 test.csv >sample.csv
-cut -d, -f1,3- labelled.csv | tee new.csv >test.csv
-mkdir -p sales/year=2024
+cut -d, -f1,3- test.csv >new.csv
+mkdir -p parts/year=2024
 command caucus train titanic.csv --label Survived --model tree --save earlier.caucus
-command caucus consensus earlier.caucus new.csv --save sales/year=2024/part.0.parquet
+command caucus consensus earlier.caucus new.csv --save parts/year=2024/part.0.parquet
 `,
+	"docs/guides/evaluation.md": hospitals,
+	"docs/guides/multi-site.md": hospitals,
+	"docs/concepts/privacy.md":  hospitals,
 }
+
+const hospitals = "$PYTHON make_data.py\n"
 
 // wantedOutput has patterns that the output of a document's commands must match.
 var wantedOutput = map[string][]string{"README.md": {
 	`Caucus itself answers at localhost:5001, localhost:5002, localhost:5003`,
-	`localhost:5003 says 1 \(versicolor\)\nConsensus Prediction: 1`, // the apps get no such note
+	`SVM says 1 \(versicolor\)\nConsensus Prediction: 1`, // the apps get no such note
 }, "docs/getting-started/tutorial.md": {
 	`join +tree joined`,
 	`prediction +round \w+: the ensemble predicted setosa`,
@@ -123,13 +121,38 @@ var wantedOutput = map[string][]string{"README.md": {
 	`muted +app is muted`,
 	`app +flask +setosa +0%`,
 }, "docs/guides/model-servers.md": {
-	`all 3 predict versicolor\n  NAME .*\n(  (knn|forest|svm) .*\n){3}`,
+	`Consensus Prediction: 1`,
+	`2 of 3 predict versicolor, knn predicts virginica`,
+}, "docs/guides/lending.md": {
+	`bo voted through its model`,
+}, "docs/guides/deployment.md": {
+	`caucus_joined 1`,
 }}
 
-const flaskApp = `import flask
-app = flask.Flask(__name__)
-app.add_url_rule("/predict", view_func=lambda: {"prediction": int(float(flask.request.args.get("feature2", 0)) > 2.5)})
-`
+// withExactTables are the documents whose inputs are all in the project, so their commands must print the tables that
+// they show.
+var withExactTables = []string{
+	"README.md", "docs/getting-started/quickstart.md", "docs/concepts/ensemble.md", "docs/concepts/privacy.md",
+	"docs/guides/evaluation.md", "docs/guides/multi-site.md",
+}
+
+var commandBlock = regexp.MustCompile("(?s)```(sh|console)\n(.*?)```")
+
+// commandsIn returns the script of a document, and the lines of the tables in its output.
+func commandsIn(text string) (script string, tableLines []string) {
+	for _, block := range commandBlock.FindAllStringSubmatch(text, -1) {
+		for line := range strings.Lines(block[2]) {
+			command, isTyped := strings.CutPrefix(line, "$ ")
+			switch {
+			case isTyped || block[1] == "sh":
+				script += fmt.Sprintf("echo %s\n%s", quoted("> "+strings.TrimSpace(command)), command)
+			case strings.HasPrefix(line, "  "):
+				tableLines = append(tableLines, line)
+			}
+		}
+	}
+	return script, tableLines
+}
 
 func TestCommandsInTheManual(t *testing.T) {
 	for _, tool := range []string{"bash", "curl"} {
@@ -148,26 +171,20 @@ func TestCommandsInTheManual(t *testing.T) {
 		needFreePorts(t, "5001", "5002", "5003")
 	}
 	t.Setenv("PATH", programs+string(os.PathListSeparator)+os.Getenv("PATH"))
+	t.Setenv("PYTHON", pythonWithScikitLearn(t))
 	for document, text := range manual() {
-		var commands strings.Builder
-		for _, block := range regexp.MustCompile("(?s)```(sh|console)\n(.*?)```").FindAllStringSubmatch(text, -1) {
-			for line := range strings.Lines(block[2]) {
-				if line, isTyped := strings.CutPrefix(line, "$ "); isTyped || block[1] == "sh" {
-					fmt.Fprintf(&commands, "echo %s\n%s", quoted("> "+strings.TrimSpace(line)), line)
-				}
-			}
-		}
-		if commands.Len() == 0 {
+		commands, tableLines := commandsIn(text)
+		if commands == "" {
 			continue
 		}
-		t.Run(filepath.Base(document), func(t *testing.T) {
+		t.Run(document, func(t *testing.T) {
 			if hasNamespaces {
 				t.Parallel()
 			}
 			files := t.TempDir()
 			writeFiles(t, files)
 			drawFlowers(t, files)
-			script := aroundCommands + beforeCommands[filepath.Base(document)] + commands.String()
+			script := aroundCommands + beforeCommands[document] + commands
 			run := exec.Command("bash", "-c", script)
 			if hasNamespaces {
 				run = exec.Command("unshare", "-rn", "bash", "-c", "ip link set lo up\n"+script)
@@ -181,6 +198,11 @@ func TestCommandsInTheManual(t *testing.T) {
 			for _, pattern := range wantedOutput[document] {
 				if !regexp.MustCompile(pattern).Match(out) {
 					t.Errorf("the output lacks %s", pattern)
+				}
+			}
+			for _, line := range tableLines {
+				if slices.Contains(withExactTables, document) && !bytes.Contains(out, []byte(line)) {
+					t.Errorf("the output lacks %q", line)
 				}
 			}
 		})
@@ -219,7 +241,7 @@ func drawFlowers(t *testing.T, folder string) {
 	}
 }
 
-// writeFiles writes the files that the commands name: made-up passengers, patients and houses, and two models.
+// writeFiles writes the files that the commands name: made-up passengers, the examples, and two models.
 func writeFiles(t *testing.T, folder string) {
 	var titanic strings.Builder
 	random := rand.New(rand.NewPCG(1, 1))
@@ -233,20 +255,9 @@ func writeFiles(t *testing.T, folder string) {
 		}
 		fmt.Fprintf(&titanic, "%d,%d,%d,%s,%d,%.2f\n", i+1, survived, 1+random.IntN(3), sex, 1+random.IntN(70), 5+50*random.Float64())
 	}
-	var houses strings.Builder
-	for i := range 600 {
-		area, rooms, town := 30+random.IntN(130), 1+random.IntN(5), []string{"north", "south"}[i%2]
-		price := 40_000 + 900*float64(area) + 2_000*float64(rooms) + 8_000*random.NormFloat64()
-		fmt.Fprintf(&houses, "%d,%d,%s,%.0f\n", area, rooms, town, math.Round(price/100)*100)
-		if i == 299 {
-			houses.WriteByte(0) // here the second file begins
-		}
-	}
-	sold, more, _ := strings.Cut("area,rooms,town,price\n"+houses.String(), "\x00")
 	const header = "PassengerId,Survived,Pclass,Sex,Age,Fare\n"
 	rows := titanic.String()
 	half := strings.Index(rows[len(rows)/2:], "\n") + len(rows)/2 + 1
-	const patients = "patient,diagnosis,ward,sex,age,birthday\n"
 	models, err := zip.OpenReader("ml/onnx/testdata/models.zip")
 	if err != nil {
 		t.Fatal(err)
@@ -263,18 +274,14 @@ func writeFiles(t *testing.T, folder string) {
 		}
 		return string(content)
 	}
-	wrongApp, err := os.ReadFile("examples/flask-apps/wrong.py")
-	if err != nil {
-		t.Fatal(err)
-	}
+	example := func(name string) string { return string(must(os.ReadFile("examples/" + name))) }
 	for name, content := range map[string]string{
 		"reviews.csv": "text,sentiment\n" + strings.Repeat("a great and clever film,positive\na dull and tedious plot,negative\n", 20),
 		"titanic.csv": header + rows[:half], "new.csv": header + rows[half:], "test.csv": header + rows[half:],
-		"patients.csv": patients + rows[:half], "new-patients.csv": patients + rows[half:],
-		"credit.csv": "Id,Status,Class,Sex,Age,Income\n" + rows,
-		"app.py":     flaskApp, "wrong.py": string(wrongApp),
-		"houses.csv": sold, "sold.csv": "area,rooms,town,price\n" + more,
-		"labelled.csv": header + rows[half:], "forest.onnx": model("iris_forest.onnx"), "wines.json": model("xgboost_wine.json"),
+		"credit.csv": "Id,Status,Class,Sex,Age,Income\n" + rows, "make_data.py": example("multi-site/make_data.py"),
+		"knn.py": example("flask-apps/knn.py"), "forest.py": example("flask-apps/forest.py"),
+		"svm.py": example("flask-apps/svm.py"), "wrong.py": example("flask-apps/wrong.py"),
+		"forest.onnx": model("iris_forest.onnx"), "wines.json": model("xgboost_wine.json"),
 	} {
 		if err := os.WriteFile(filepath.Join(folder, name), []byte(content), 0o600); err != nil {
 			t.Fatal(err)

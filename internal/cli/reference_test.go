@@ -164,7 +164,7 @@ A setting comes from the first of these that has it:
 
 - Flags are saved, and so are changes by "caucus set" or the web UI. An empty flag, as in --tunnel=, clears a value.
 - The file and the environment are read again at each start, so deleting an entry ends it, even "here: true". Of the variables, only those for the name, table and model are saved.
-- These flags apply to one start, though the team that you join or found stays: %s. A join that has not succeeded yet [stays pending](../guides/team.md#if-the-inviter-is-not-online-yet).
+- These flags apply to one start, though the team that you join or found stays: %s. A join that has not succeeded yet [stays pending](membership.md#pending-joins).
 - Changing --data resets %s.
 - "caucus.share" saves and restores only the restrictions, and the weighting that "set" or the web UI has changed. Its other arguments last for one call.
 

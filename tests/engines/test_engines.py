@@ -75,7 +75,7 @@ def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[caucus.Node]:
 def pack(node: caucus.Node, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Any:
     monkeypatch.chdir(tmp_path)
     subprocess.run([os.environ["CAUCUS_BIN"], "pack", "team.caucus", "--node", node.url], check=True)
-    team = run_snippet("A pack or a live team")["team"]
+    team = run_snippet("Load a pack")["team"]
     os.remove("team.caucus")
     return team.set_params(quorum=3)
 
@@ -167,7 +167,7 @@ def test_mlflow(pack: Any, worker: dict[str, str], monkeypatch: pytest.MonkeyPat
 
 def test_shap_plots_an_explanation(node: caucus.Node, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("MPLBACKEND", "agg")
-    (snippet,) = re.findall(r"```python\n(.*?)```", GUIDE.with_name("explanations.md").read_text("utf-8"), re.DOTALL)
+    (snippet,) = re.findall(r"```python\n(.*?)```", GUIDE.with_name("prediction.md").read_text("utf-8"), re.DOTALL)
     names: dict[str, Any] = {"caucus": caucus, "node": node, "X_test": TABLE[-3:]}
     exec(snippet, names)
     sums = names["values"].base_values + names["values"].values.sum(axis=1)

@@ -13,7 +13,7 @@
 //     counted with or without copies: in a class, all the honest members may have the same model.
 //
 // The quorum keeps one node's table from muting teammates whose populations merely differ from it.
-// docs/concepts/faults.md has the measurements.
+// docs/development/decisions/faults.md has the measurements.
 package audit
 
 import (
