@@ -24,8 +24,9 @@ import (
 const MaxRows = 1000
 
 const (
-	savedFile = "sample.json" // in the state directory; since format 11
-	minKept   = 20            // a table with fewer of the chosen rows is another table
+	savedFile  = "sample.json" // in the state directory; since format 11
+	minKept    = 20            // a table with fewer of the chosen rows is another table
+	maxEarlier = 4             // a node remembers the choices for so many earlier tables
 )
 
 // Keys has two distinct hashes for each row, by which it is recognised after an edit of its table.
@@ -34,31 +35,45 @@ type Keys struct {
 	Features []uint64 `json:"feature_keys"` // of its features and target; these outlast new row numbers
 }
 
-// A choice is the content of savedFile.
+// A choice is the sample of one table.
 type choice struct {
-	Secret    string `json:"secret"`
-	TableRows int    `json:"table_rows"`
-	Rows      []int  `json:"rows"` // indexes in the table
-	Keys             // of each of Rows
-	Drawn     int    `json:"drawn"` // includes the rows that have since been edited or deleted
+	TableRows int   `json:"table_rows"`
+	Rows      []int `json:"rows"` // indexes in the table
+	Keys            // of each of Rows
+	Drawn     int   `json:"drawn"` // includes the rows that have since been edited or deleted
+
+	isByKeys bool // findIn has recognised Rows by their keys, and not only by the size of the table
+}
+
+// A record is the content of savedFile.
+type record struct {
+	Secret string `json:"secret"`
+	choice
+	Earlier []choice `json:"earlier,omitempty"` // for the tables before, the newest first
 }
 
 // Choose returns the indexes of the sample, in the order in which to send them. It returns none if it cannot save them,
 // since the next start could then choose others.
 func Choose(folder *state.Folder, keys Keys) ([]int, error) {
 	saved, text := read(folder.Path(savedFile))
-	next := saved.findIn(keys)
-	secret := saved.Secret
+	next := saved
+	next.choice = saved.findIn(keys)
+	isSameTable := next.Drawn > 0
 	// A notebook starts a new node for each type of model, and all should send the same rows.
-	for _, other := range choicesOfAllNodes(folder) {
-		secret = cmp.Or(secret, other.Secret)
-		found := other.findIn(keys)
-		if found.Drawn > next.Drawn && hasHalf(found.Rows, found.Drawn) {
-			next = found
+	for _, node := range recordsOfAllNodes(folder) {
+		next.Secret = cmp.Or(next.Secret, node.Secret)
+		for _, other := range append([]choice{node.choice}, node.Earlier...) {
+			if found := other.findIn(keys); found.isBetterThan(next.choice) {
+				next.choice = found
+				isSameTable = false
+			}
 		}
 	}
-	next.Secret = cmp.Or(secret, newSecret(folder))
-	next = next.filledUp(keys)
+	if !isSameTable && saved.Drawn > 0 {
+		next.Earlier = append([]choice{saved.choice}, saved.Earlier[:min(len(saved.Earlier), maxEarlier-1)]...)
+	}
+	next.Secret = cmp.Or(next.Secret, newSecret(folder))
+	next.choice = next.filledUp(keys, next.Secret)
 	newText, _ := json.Marshal(next) // cannot fail for numbers
 	if slices.Equal(newText, text) {
 		return next.Rows, nil
@@ -72,23 +87,23 @@ func Choose(folder *state.Folder, keys Keys) ([]int, error) {
 // IsChosen reports whether a node has a saved choice, which Choose must then keep up to date.
 func IsChosen(folder *state.Folder) bool { return state.Exists(folder.Path(savedFile)) }
 
-// read returns a saved choice with its text. A missing or damaged file gives an empty choice: the key then draws the same
-// rows of the same table.
-func read(path string) (c choice, text []byte) {
+// read returns a record with its text. A missing or damaged file gives an empty one: the key then draws the same rows of
+// the same table.
+func read(path string) (r record, text []byte) {
 	text, _ = os.ReadFile(path)
-	if json.Unmarshal(text, &c) != nil {
-		return choice{}, nil
+	if json.Unmarshal(text, &r) != nil {
+		return record{}, nil
 	}
-	return c, text
+	return r, text
 }
 
-// choicesOfAllNodes returns the saved choice of each node of this user.
-func choicesOfAllNodes(folder *state.Folder) (all []choice) {
+// recordsOfAllNodes returns the record of each node of this user, including this one.
+func recordsOfAllNodes(folder *state.Folder) (all []record) {
 	root := filepath.Dir(folder.Path(""))
 	nodes, _ := os.ReadDir(root) // after an error, this node chooses alone
 	for _, node := range nodes {
-		if c, _ := read(filepath.Join(root, node.Name(), savedFile)); c.Secret != "" {
-			all = append(all, c)
+		if r, _ := read(filepath.Join(root, node.Name(), savedFile)); r.Secret != "" {
+			all = append(all, r)
 		}
 	}
 	return all
@@ -109,11 +124,22 @@ func (c choice) findIn(keys Keys) choice {
 	hasOtherColumns := c.TableRows == len(keys.Cells) && !hasHalf(rows, len(c.Rows))
 	switch {
 	case hasOtherColumns:
-		return choice{Rows: slices.DeleteFunc(c.Rows, isOutside), Drawn: c.Drawn}
+		return choice{Rows: slices.DeleteFunc(slices.Clone(c.Rows), isOutside), Drawn: c.Drawn}
 	case len(rows) < minKept:
 		return choice{}
 	}
-	return choice{Rows: rows, Drawn: c.Drawn}
+	return choice{Rows: rows, Drawn: c.Drawn, isByKeys: true}
+}
+
+// isBetterThan compares two results of findIn. c counts only if most of its rows are in the table.
+func (c choice) isBetterThan(other choice) bool {
+	switch {
+	case c.Drawn == 0 || !hasHalf(c.Rows, c.Drawn):
+		return false
+	case other.Drawn > 0 && c.isByKeys != other.isByKeys:
+		return c.isByKeys
+	}
+	return c.Drawn > other.Drawn
 }
 
 func hasHalf(rows []int, of int) bool { return 2*len(rows) >= of }
@@ -133,8 +159,8 @@ func indexesOf(wanted, keys []uint64) (rows []int) {
 }
 
 // filledUp returns c with further rows, until MaxRows have been drawn.
-func (c choice) filledUp(keys Keys) choice {
-	random := rand.NewChaCha8(sha256.Sum256([]byte(c.Secret)))
+func (c choice) filledUp(keys Keys, secret string) choice {
+	random := rand.NewChaCha8(sha256.Sum256([]byte(secret)))
 	ranks := make([]uint64, len(keys.Cells))
 	for row := range ranks {
 		ranks[row] = random.Uint64()
