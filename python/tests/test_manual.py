@@ -26,7 +26,8 @@ assert len(prices) == len(test) and 5 < prices.mean() < 90"""),
 inputs.run("train", "train.csv", "--label=Survived", "--save=titanic.caucus")
 URL = inputs.serve("titanic.caucus").partition("/#")[0]""", """
 assert [result["label"] for result in reply["results"]] == ["1", "0"]"""),
-    "docs/guides/lending.md": ("", 'caucus._node.shared[-1].save("lent.caucus")'),
+    "docs/guides/lending.md": ('LINK = inputs.serve("train.csv", "--label=Survived")',
+                               'caucus._node.shared[-1].save("lent.caucus")'),
     "docs/guides/notebook.md": ("", """
 assert len(node.members) == 2 and team.score(X_test, y_test) > 0.9 and node.evaluate()["gains"]"""),
     "docs/guides/model-servers.md": ("", """
