@@ -1,6 +1,7 @@
 package cluster_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -36,8 +37,14 @@ func testRemoveOneOfTwoWithTheSameName(t *simulation.T) {
 	if err == nil || !strings.Contains(err.Error(), "caucus leave") {
 		t.Error(err)
 	}
-	removed, _, err := ana.Remove(t.Context(), other.Self().ID.Short(), cluster.Keep{})
-	if err != nil || removed.ID != other.Self().ID {
+	id := other.Self().ID
+	other.stop(other.Close)
+	ana.sees("ben")
+	if _, _, err = ana.Remove(t.Context(), "ana", cluster.Keep{}); !strings.Contains(fmt.Sprint(err), id.Short()+" (offline)") {
+		t.Error(err)
+	}
+	removed, _, err := ana.Remove(t.Context(), id.Short(), cluster.Keep{})
+	if err != nil || removed.ID != id {
 		t.Error(removed, err)
 	}
 }

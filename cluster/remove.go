@@ -196,13 +196,14 @@ func (c *Cluster) removable() []Member {
 func (c *Cluster) find(nameOrID string) (Member, error) {
 	var found []Member
 	var which []string
+	connected := c.sessions.Peers() // memberlist takes a while to notice a goodbye
 	for _, m := range append(c.removable(), c.Self()) {
 		if m.Name == nameOrID || m.Name+" ("+m.ID.Short()+")" == nameOrID || len(nameOrID) >= 4 && strings.HasPrefix(string(m.ID), nameOrID) {
 			found = append(found, m)
 			state := "offline"
 			if m.ID == c.self {
 				state = "this node"
-			} else if m.Online {
+			} else if _, ok := connected[m.ID]; ok {
 				state = "online"
 			}
 			which = append(which, m.ID.Short()+" ("+state+")")

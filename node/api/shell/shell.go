@@ -70,10 +70,7 @@ func Columns(names []string) string {
 
 var separators = strings.NewReplacer(",", "_", "\n", "_")
 
-// List returns the quoted value of a flag that takes a list, which is one line of CSV.
-func List(items []string) string { return Quote(CSV(items)) }
-
-// CSV is List without the quotes for a shell.
+// CSV returns the value of a flag that takes a list, which is one line of CSV.
 func CSV(items []string) string {
 	var line strings.Builder
 	_ = csv.NewWriter(&line).WriteAll([][]string{items}) // a Builder cannot fail
