@@ -196,14 +196,15 @@ func (c *Cluster) removable() []Member {
 func (c *Cluster) find(nameOrID string) (Member, error) {
 	var found []Member
 	var which []string
-	connected := c.sessions.Peers() // memberlist takes a while to notice a goodbye
+	listed := c.Members() // without those that have said goodbye, which memberlist notices later
 	for _, m := range append(c.removable(), c.Self()) {
 		if m.Name == nameOrID || m.Name+" ("+m.ID.Short()+")" == nameOrID || len(nameOrID) >= 4 && strings.HasPrefix(string(m.ID), nameOrID) {
 			found = append(found, m)
 			state := "offline"
+			isListed := slices.ContainsFunc(listed, func(other Member) bool { return other.ID == m.ID })
 			if m.ID == c.self {
 				state = "this node"
-			} else if _, ok := connected[m.ID]; ok {
+			} else if m.Online && isListed {
 				state = "online"
 			}
 			which = append(which, m.ID.Short()+" ("+state+")")
