@@ -83,8 +83,8 @@ func (h *Host) checkDropWithoutTable(d *draft, wanted spec) error {
 	return nil
 }
 
-// isTypo reports whether a name is more likely a slip for a feature than another column, as wage is beside age, or
-// code2 beside code1. Of 3,884 columns in public tables, 27% resemble another of their table, and 1.4% pass this test.
+// isTypo reports whether a name is probably a misspelled feature, as ilness is for illness. wage is none for age, nor
+// code2 for code1. Of 3,884 columns in public tables, 27% resemble another of their table, and 1.4% pass this test.
 func isTypo(name, feature string) bool {
 	const minLetters = 6
 	a, b := []rune(strings.ToLower(name)), []rune(strings.ToLower(feature))

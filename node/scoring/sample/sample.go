@@ -2,7 +2,7 @@
 //
 // A secret key chooses and orders them. A row's hash must not: it includes the target, so a teammate could try each
 // class until the row fits its place. The choice is saved, so that sorting the table, adding rows or dropping a column
-// lets no more than [MaxRows] leave.
+// lets no more than [MaxRows] leave. If the columns and the order or number of rows change at once, the sample is new.
 package sample
 
 import (
