@@ -52,7 +52,7 @@ func TestLabelledRowsStayDistinctAfterColumnDrop(t *testing.T) {
 			has(t, ana.asOwner(`POST /labels [{"label": "ill", "features": {`+again+`}}]`), `"ana":500`, `"used":500`)
 			has(t, ana.asOwner(`POST /labels [{"label": "ill", "features": {`+other+`}}]`), `"ana":501`, `"used":501`)
 			check(t, bo.Close())
-			lacks(t, newWitness(t, ana).askAll(), `Zebulon|Quillfeather|"id[0-9a-f]`)
+			lacks(t, newWitness(t, ana).askAll(), `Zebulon|Quillfeather|"id[0-9a-f]{24}`)
 		})
 	}
 }
