@@ -7,9 +7,8 @@ import (
 	"strings"
 )
 
-// Version is the next release, or the newest one. 0.1.0 was commit 012c680, 0.2.0 b1f4d12, 0.3.0 a0f57b5,
-// 0.4.0 41b3dda, 0.5.0 e0d821b, 0.6.0 09c9ffa3, 0.7.0 b250d98f, 0.8.0 c566573b, 0.9.0 0befbd5b, and 0.10.0 5b38d974.
-const Version = "0.11.0"
+// Version is the next release, or the newest one.
+const Version = "0.12.0"
 
 // Repository is the public address of the repository that the program was built from, if the build knew one.
 // See python/tools/binary.py.

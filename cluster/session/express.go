@@ -10,7 +10,7 @@ import (
 )
 
 // Most of a small vote's time goes to waking threads, as it passes from one goroutine of yamux to the next. So on a
-// direct session with protocolExpress, a lone question on a quick topic, and its answer, travel between yamux's frames:
+// direct session, a lone question on a quick topic, and its answer, travel between yamux's frames:
 //
 //	yamux frame    0, type, flags (2 bytes), stream (4), length (4), and so many bytes if the type is data
 //	express frame  1, how many bytes the sender has read on this connection (varint), a message as in request.go

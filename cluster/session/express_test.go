@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
-	"fmt"
 	"io"
 	"net"
 	"sync"
@@ -151,22 +150,6 @@ func TestTryWriteDeclinesWhereItCouldBlock(t *testing.T) {
 			}
 		})
 	})
-}
-
-func TestOnlyADirectSessionOffersExpressFrames(t *testing.T) {
-	for _, c := range []struct {
-		name    string
-		session session
-		want    string
-	}{
-		{"on one machine", session{dialled: true}, "[caucus-2 caucus-1 caucus-hello]"},
-		{"remote", session{dialled: true, compresses: true}, "[caucus-2-deflate caucus-1-deflate caucus-2 caucus-1 caucus-hello]"},
-		{"relayed", session{via: "relay"}, "[caucus-1-deflate caucus-1 caucus-hello]"},
-	} {
-		if got := fmt.Sprint(c.session.protocols()); got != c.want {
-			t.Errorf("%s: got %s, want %s", c.name, got, c.want)
-		}
-	}
 }
 
 // Whatever follows an express frame, yamux gets its own frames unchanged, and all reserved memory is released.

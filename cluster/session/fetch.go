@@ -36,10 +36,6 @@ func (m *Manager) Fetch(ctx context.Context, peer identity.ID, topic string, hav
 	if err := m.Connect(ctx, peer); err != nil {
 		return nil, err
 	}
-	if m.Program(peer) == firstRelease {
-		answer, err := m.Ask(ctx, peer, topic, nil)
-		return io.NopCloser(bytes.NewReader(answer)), err
-	}
 	stream, err := m.open(ctx, peer, forFetch)
 	if err != nil {
 		return nil, err

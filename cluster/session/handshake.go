@@ -35,29 +35,34 @@ var (
 // of that team, so the peer belongs to another team.
 var ErrOtherTeam = fmt.Errorf("%w", ErrToken)
 
-// Protocol names, negotiated in TLS (ALPN). Release 0.1.0 offers none, and speaks caucus-1. A release that changes the wire
-// format must add a new name, and keep the old one as long as that is easy. Incompatible nodes fall back to caucus-hello,
-// which only lets them read each other's name and version in the certificates, and say who must update.
+// Protocol names, negotiated in TLS (ALPN). Nodes connect only if their protocol number is equal, so a release that
+// changes a message, or a rule that all members must obey, raises it. Other nodes agree on caucus-hello, which only lets
+// them read each other's name and version in the certificates, and say who must update.
 const (
-	protocol        = "caucus-1"
-	protocolDeflate = "caucus-1-deflate" // since 0.7.0; offered when dialling another machine
+	protocol        = "caucus-3"
+	protocolDeflate = protocol + "-deflate" // offered when dialling another machine
 	hello           = "caucus-hello"
-	firstRelease    = "0.1.0" // assumed for a peer whose certificate has no version
-
-	// Since 0.11.0, a direct session also offers each protocol with the frames of express.go.
-	protocolExpress        = "caucus-2"
-	protocolExpressDeflate = "caucus-2-deflate"
 )
 
-// A VersionError reports that two nodes have no protocol in common.
-type VersionError struct{ Name, Theirs string }
+// A VersionError reports that a peer has another protocol.
+type VersionError struct {
+	Name   string
+	Theirs string // the peer's version; "" if its certificate has none
+}
+
+// IsPeerOlder reports whether it is the peer that must update, and not this node.
+func (e VersionError) IsPeerOlder() bool { return caucus.CompareVersions(e.Theirs, caucus.Version) < 0 }
 
 func (e VersionError) Error() string {
+	theirs := "Caucus " + e.Theirs
+	if e.Theirs == "" {
+		theirs = "an older Caucus"
+	}
 	who := "This node must be updated"
-	if caucus.CompareVersions(e.Theirs, caucus.Version) < 0 {
+	if e.IsPeerOlder() {
 		who = e.Name + " must update"
 	}
-	return fmt.Sprintf("%s has Caucus %s, and this node has %s. %s", e.Name, e.Theirs, caucus.Version, who)
+	return fmt.Sprintf("%s has %s, and this node has %s. %s", e.Name, theirs, caucus.Version, who)
 }
 
 // welcome is the first message after the TLS handshake. The accepting side sends it.
@@ -66,7 +71,7 @@ type welcome struct {
 	Number  uint64 // sequence number of the token
 }
 
-// Values of welcome.Refusal. Releases before 0.7.0 read any refusal as refusedSameKey.
+// Values of welcome.Refusal.
 const (
 	refusedSameKey = 1 // another node with the caller's key is already connected
 	refusedFull    = 2
@@ -88,10 +93,7 @@ func (m *Manager) greet(conn net.Conn, s *session, number uint64) error {
 	switch {
 	case m.runsTwice(s):
 		first.Refusal = refusedSameKey
-	case m.hasRoomFor(s.peer):
-	case caucus.CompareVersions(s.program, "0.7.0") < 0:
-		return ErrFull
-	default:
+	case !m.hasRoomFor(s.peer):
 		first.Refusal = refusedFull
 	}
 	return cmp.Or(binary.Write(conn, binary.BigEndian, first), first.err())
@@ -190,7 +192,8 @@ func (m *Manager) tokenMismatch(c *x509.Certificate) error {
 	return ErrOlder
 }
 
-// secure runs the TLS handshake, and stores the peer's identity in s. Without a common protocol, it returns a VersionError.
+// secure runs the TLS handshake, and stores the peer's identity in s. It returns a VersionError if the peer has
+// another protocol. Nothing but the certificate has been sent by then.
 func (m *Manager) secure(ctx context.Context, raw net.Conn, s *session) (*tls.Conn, error) {
 	certificate, err := m.certificate(s.token)
 	if err != nil {
@@ -209,14 +212,15 @@ func (m *Manager) secure(ctx context.Context, raw net.Conn, s *session) (*tls.Co
 	if s.dialled {
 		conn = tls.Client(raw, config)
 	}
-	err = conn.HandshakeContext(ctx)
+	if err := conn.HandshakeContext(ctx); err != nil {
+		return nil, err
+	}
 	agreed := conn.ConnectionState().NegotiatedProtocol
-	if err == nil && agreed == hello {
+	if agreed != protocol && agreed != protocolDeflate {
 		return nil, VersionError{s.name, s.program}
 	}
-	s.compresses = agreed == protocolDeflate || agreed == protocolExpressDeflate
-	s.hasExpress = agreed == protocolExpress || agreed == protocolExpressDeflate
-	return conn, err
+	s.compresses = agreed == protocolDeflate
+	return conn, nil
 }
 
 // verify checks the peer's certificate, and stores its content in s.
@@ -252,7 +256,6 @@ func (m *Manager) verify(s *session, theirs *x509.Certificate) error {
 	s.name = theirs.Subject.CommonName
 	s.number = numberOf(theirs)
 	s.catchesUp = identity.CatchesUp(theirs)
-	s.program = firstRelease
 	if len(theirs.Subject.Organization) > 0 {
 		s.program = theirs.Subject.Organization[0]
 	}
@@ -261,16 +264,10 @@ func (m *Manager) verify(s *session, theirs *x509.Certificate) error {
 
 // protocols returns the protocol names that this side offers, the preferred one first.
 func (s *session) protocols() []string {
-	offersDeflate := !s.dialled || s.compresses
-	switch isRelayed := s.via != ""; { // a write to a relay may block although the peer has read everything
-	case isRelayed && offersDeflate:
-		return []string{protocolDeflate, protocol, hello}
-	case isRelayed:
+	if s.dialled && !s.compresses {
 		return []string{protocol, hello}
-	case offersDeflate:
-		return []string{protocolExpressDeflate, protocolDeflate, protocolExpress, protocol, hello}
 	}
-	return []string{protocolExpress, protocol, hello}
+	return []string{protocolDeflate, protocol, hello}
 }
 
 // runsTwice reports whether another process with the same key as s.peer is already connected. It pings the existing
@@ -295,7 +292,7 @@ func (m *Manager) multiplex(ctx context.Context, conn net.Conn, s *session) (err
 		conn = tapped{conn, m.config.Tap()}
 	}
 	var express *expressConn
-	if s.hasExpress {
+	if s.via == "" { // a write to a relay may block although the peer has read everything
 		express = newExpressConn(conn)
 		conn = express
 		config.ReadBufSize = 0 // it has a buffer

@@ -4,7 +4,9 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"io"
 	"net"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -16,34 +18,68 @@ import (
 	"caucus/tests/simulation"
 )
 
-// A node of a far later release has no protocol in common with this one. Each still hears the other's
-// version, so this one can say who must update.
-func TestProtocolMismatchSaysWhoMustUpdate(t *testing.T) {
+// openMembership admits everybody, and has an offer that must not reach another protocol.
+type openMembership struct{ session.Membership }
+
+func (openMembership) IsLockedOut() bool        { return false }
+func (openMembership) Admits(identity.ID) bool  { return true }
+func (openMembership) Offer(identity.ID) []byte { return []byte("the next token") }
+
+func TestPeerWithAnotherProtocolGetsNothingAfterTheHandshake(t *testing.T) {
 	folder, err := state.OpenFolder(t.TempDir(), "ben")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer folder.Close()
 	token, _ := folder.Token()
-	for program, want := range map[string]string{
-		"9.1.0":  "ana has Caucus 9.1.0, and this node has " + caucus.Version + ". This node must be updated",
-		"0.1.10": "ana has Caucus 0.1.10, and this node has " + caucus.Version + ". ana must update",
+	const here = ", and this node has " + caucus.Version + ". "
+	earlier := []string{"caucus-2-deflate", "caucus-1-deflate", "caucus-2", "caucus-1", "caucus-hello"}
+	for _, c := range []struct {
+		name, program string
+		protocols     []string
+		token         identity.Token
+		want          string
+	}{
+		{"newer", "9.1.0", []string{"caucus-9", "caucus-hello"}, token, "ana has Caucus 9.1.0" + here + "This node must be updated"},
+		{"older", "0.2.10", earlier, token, "ana has Caucus 0.2.10" + here + "ana must update"},
+		{"with another token", "0.2.10", earlier, identity.NewToken(), "ana has Caucus 0.2.10" + here + "ana must update"},
+		{"without protocol names", "", nil, token, "ana has an older Caucus" + here + "ana must update"},
 	} {
-		here, there := net.Pipe()
-		m := session.New(session.Config{Folder: folder, Dial: func(context.Context, string) (net.Conn, error) { return here, nil }})
-		defer m.Close()
-		certificate, err := identity.Generate().Certificate(token, 0, "ana", program, 1)
+		certificate, err := identity.Generate().Certificate(c.token, 1, "ana", c.program, 1)
 		if err != nil {
 			t.Fatal(err)
 		}
-		ana := tls.Server(there, &tls.Config{
-			Certificates: []tls.Certificate{certificate}, ClientAuth: tls.RequireAnyClientCert, NextProtos: []string{"caucus-9", "caucus-hello"},
-		})
-		go ana.HandshakeContext(t.Context())
-		_, _, err = m.Join(t.Context(), "http://ana", session.Credential{Token: token})
-		if _, ok := errors.AsType[session.VersionError](err); !ok || errors.Unwrap(err).Error() != want {
-			t.Errorf("got %v, want %s", err, want)
+		config := &tls.Config{
+			Certificates: []tls.Certificate{certificate}, ClientAuth: tls.RequireAnyClientCert, NextProtos: c.protocols,
+			InsecureSkipVerify: true, SessionTicketsDisabled: true,
 		}
+		// meet checks that this node hangs up after the handshake.
+		meet := func(t *testing.T, side func(net.Conn, *tls.Config) *tls.Conn, call func(*session.Manager, net.Conn)) {
+			own, theirs := net.Pipe()
+			dial := func(context.Context, string) (net.Conn, error) { return own, nil }
+			m := session.New(session.Config{Folder: folder, Dial: dial, Membership: openMembership{}})
+			defer m.Close()
+			var calling sync.WaitGroup
+			defer calling.Wait()
+			calling.Go(func() { call(m, own) })
+			ana := side(theirs, config)
+			defer theirs.Close()
+			if err := ana.HandshakeContext(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			if n, err := ana.Read(make([]byte, 1)); n > 0 || err != io.EOF {
+				t.Errorf("ana has read %d bytes, and %v", n, err)
+			}
+		}
+		t.Run(c.name+"/calls", func(t *testing.T) { meet(t, tls.Client, (*session.Manager).Accept) })
+		t.Run(c.name+"/is called", func(t *testing.T) {
+			meet(t, tls.Server, func(m *session.Manager, _ net.Conn) {
+				_, err := m.DialURL(t.Context(), "http://ana")
+				if got, ok := errors.AsType[session.VersionError](err); !ok || got.Error() != c.want {
+					t.Errorf("got %v, want %s", err, c.want)
+				}
+			})
+		})
 	}
 }
 
