@@ -52,10 +52,10 @@ func TestStart(t *testing.T) {
 	}
 }
 
-// buildRelease is like build, for an earlier release.
-func buildRelease(t *testing.T, version string) string {
-	program := filepath.Join(t.TempDir(), version)
-	if err := testprogram.BuildRelease(version, program); err != nil {
+// buildRelease is like build, for the previous release.
+func buildRelease(t *testing.T) string {
+	program := filepath.Join(t.TempDir(), testprogram.Previous)
+	if err := testprogram.BuildRelease(program); err != nil {
 		t.Fatal(err)
 	}
 	return program

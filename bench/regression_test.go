@@ -12,7 +12,6 @@ import (
 	"testing"
 
 	"caucus/bench/goal"
-	testprogram "caucus/tests/program"
 )
 
 // costs are named measurements, such as time and memory. Less is better.
@@ -26,8 +25,7 @@ type workload func(t *testing.T, program string) func() costs
 func TestNoRegression(t *testing.T) {
 	current, previous := build(t), os.Getenv("CAUCUS_PREVIOUS")
 	if previous == "" {
-		releases := testprogram.Releases()
-		previous = buildRelease(t, releases[len(releases)-1])
+		previous = buildRelease(t)
 	}
 	for _, prepare := range []workload{requests, batch, training, photos} {
 		t.Run("", func(t *testing.T) {

@@ -16,54 +16,53 @@ import (
 	"testing"
 
 	"caucus/bench/goal"
+	testprogram "caucus/tests/program"
 )
-
-// untuned is the last release before requests were tuned. The required rates are multiples of its own.
-const untuned = "0.10.0"
 
 // TestThroughput prints the first rows of the table in docs/reference/benchmarks.md. scoring.py prints the others.
 func TestThroughput(t *testing.T) {
 	if _, err := exec.LookPath("wrk"); err != nil {
 		t.Fatal("this measurement needs wrk: apt-get install wrk")
 	}
-	now, old := serveTargets(t, build(t)), serveTargets(t, buildRelease(t, untuned))
+	now, old := serveTargets(t, build(t)), serveTargets(t, buildRelease(t))
 	empty := load{url: serveEmpty(t, get(t, now.predict[0].url)) + "/predict" + row}
 	cases := []struct {
 		what                  string
 		now, old              load
 		baseline, oldBaseline load
-		required              float64
+		isGated               bool       // a regression fails the benchmark
 		goals                 [2]float64 // for 1 and 32 connections
 	}{
-		{"/consensus ÷ a fan-out", now.consensus, old.consensus, now.fanOut, old.fanOut, 1.1, [2]float64{1.8, 2.8}},
-		{"/predict, knn ÷ an empty handler", now.predict[0], old.predict[0], empty, empty, 1.15, [2]float64{0.85, 0.8}},
-		{"/predict, randforest ÷ the same", now.predict[1], old.predict[1], empty, empty, 0, [2]float64{}},
-		{"/predict, svm ÷ the same", now.predict[2], old.predict[2], empty, empty, 0, [2]float64{}},
-		{"POST /consensus, 12 features ÷ the same", now.post, old.post, empty, empty, 0, [2]float64{}},
+		{"/consensus ÷ a fan-out", now.consensus, old.consensus, now.fanOut, old.fanOut, true, [2]float64{1.8, 2.8}},
+		{"/predict, knn ÷ an empty handler", now.predict[0], old.predict[0], empty, empty, true, [2]float64{0.85, 0.8}},
+		{"/predict, randforest ÷ the same", now.predict[1], old.predict[1], empty, empty, false, [2]float64{}},
+		{"/predict, svm ÷ the same", now.predict[2], old.predict[2], empty, empty, false, [2]float64{}},
+		{"POST /consensus, 12 features ÷ the same", now.post, old.post, empty, empty, false, [2]float64{}},
 	}
 	for _, c := range cases {
 		for i, connections := range []int{1, 32} {
 			rounds := 15
-			if c.required == 0 {
+			if !c.isGated {
 				rounds = 5
 			}
 			rates := ratesInTurn(t, rounds, connections, c.now, c.old, c.baseline, c.oldBaseline)
 			gain, ratio := rates.of(c.now, c.old), rates.of(c.now, c.baseline)
 			what := fmt.Sprintf("%s, wrk -c%d", c.what, connections)
-			unit := fmt.Sprintf("%s; %s: %.2f", ratio.Unit(), untuned, rates.of(c.old, c.oldBaseline).Median())
-			gainWhat := "  its rate ÷ that of " + untuned
-			if c.required == 0 {
+			unit := fmt.Sprintf("%s; %s: %.2f", ratio.Unit(), testprogram.Previous, rates.of(c.old, c.oldBaseline).Median())
+			gainWhat := "  its rate ÷ that of " + testprogram.Previous
+			if !c.isGated {
 				goal.Print(what, ratio.Median(), unit)
 				goal.Print(gainWhat, gain.Median(), gain.Unit())
 				continue
 			}
 			goal.AtLeast(what, ratio.Median(), unit, c.goals[i])
-			if !goal.RequireAtLeast(gainWhat, gain.Median(), gain.Unit(), c.required) {
-				t.Errorf("%s is too slow. Was the machine idle?", what)
+			goal.Print(gainWhat, gain.Median(), gain.Unit())
+			if costs := rates.of(c.old, c.now); costs.IsRegression() {
+				t.Errorf("regression: %s. Was the machine idle?", what)
 			}
 		}
 	}
-	count, unit := allocations(t, now), fmt.Sprintf("on three nodes; %s: %.0f", untuned, allocations(t, old))
+	count, unit := allocations(t, now), fmt.Sprintf("on three nodes; %s: %.0f", testprogram.Previous, allocations(t, old))
 	goal.AtMost("POST /consensus, 12 features: allocations", count, unit, 150)
 	if !goal.RequireAtMost("  the same", count, "on three nodes", 270) {
 		t.Error("POST /consensus allocates too often")

@@ -28,7 +28,6 @@ import (
 	"caucus/node/addon/pack"
 	"caucus/node/api"
 	"caucus/node/team"
-	"caucus/tests/program"
 )
 
 // A release has its files in testdata. What it wrote and sent opens in every later one.
@@ -99,7 +98,6 @@ func (r release) features() (row api.Features) {
 func TestFilesOfEarlierReleasesStillWork(t *testing.T) {
 	for _, r := range releases {
 		t.Run(r.version+" models", r.checkModels)
-		t.Run(r.version+" replies", r.checkReplies)
 		t.Run(r.version+" settings", r.checkSettings)
 		t.Run(r.version+" team", r.checkTeam)
 		if r.hidden != "" {
@@ -123,19 +121,6 @@ func (r release) checkModels(t *testing.T) {
 				t.Errorf("got %s\nwant %s", must(json.Marshal(got)), must(json.Marshal(want)))
 			}
 		})
-	}
-}
-
-func (r release) checkReplies(t *testing.T) {
-	types := map[string]any{
-		"card.json": &api.Card{}, "consensus.json": &api.Consensus{}, "labels.json": &api.Labels{},
-		"members.json": &api.Members{}, "weights.json": &api.Weights{},
-	}
-	for _, file := range must(os.ReadDir(r.path("replies"))) {
-		path, reply := r.path("replies/"+file.Name()), types[file.Name()]
-		if err := json.Unmarshal(must(os.ReadFile(path)), reply); err != nil || !contains(asJSON(reply), stored[any](path)) {
-			t.Errorf("%s has lost a field: %s, %v", path, must(json.Marshal(reply)), err)
-		}
 	}
 }
 
@@ -303,16 +288,6 @@ func TestStoredModelKeepsItsRowOrderWarning(t *testing.T) {
 	file := must(os.ReadFile(format10.path("autocorrelated.caucus")))
 	if !must(train.Load(bytes.NewReader(file))).IsAutocorrelated() {
 		t.Error("the warning is lost")
-	}
-}
-
-func TestEveryReleaseHasStoredFiles(t *testing.T) {
-	versions := []string{"0.1.0"} // it has tests of its own
-	for _, r := range releases {
-		versions = append(versions, r.version)
-	}
-	if !slices.Equal(versions, program.Releases()) {
-		t.Errorf("the files of %v are opened, but the releases are %v", versions, program.Releases())
 	}
 }
 

@@ -34,7 +34,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # some tests build earlier releases
+          fetch-depth: 0 # the end-to-end tests build the previous release
           persist-credentials: false
       - if: matrix.stage == 'go'
         uses: actions/cache@v4
@@ -62,7 +62,6 @@ jobs:
       - run: git config --global core.autocrlf false # test data must keep their bytes
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:

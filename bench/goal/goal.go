@@ -17,12 +17,7 @@ func AtMost(what string, figure float64, unit string, limit float64) (isMet bool
 	return report(what, figure, unit, "goal at most "+format(limit), figure <= limit)
 }
 
-// RequireAtLeast is like AtLeast, for a limit whose miss fails the benchmark.
-func RequireAtLeast(what string, figure float64, unit string, limit float64) (isMet bool) {
-	return report(what, figure, unit, "required at least "+format(limit), figure >= limit)
-}
-
-// RequireAtMost is like RequireAtLeast, for an upper limit.
+// RequireAtMost is like AtMost, for a limit whose miss fails the benchmark.
 func RequireAtMost(what string, figure float64, unit string, limit float64) (isMet bool) {
 	return report(what, figure, unit, "required at most "+format(limit), figure <= limit)
 }

@@ -22,13 +22,11 @@ import (
 // TestCPUPerNode starts teams of this checkout and of the previous release in turn. The time that they take would only
 // measure the machine's cores.
 func TestCPUPerNode(t *testing.T) {
-	releases := program.Releases()
-	version := releases[len(releases)-1]
-	current, previous := filepath.Join(t.TempDir(), "caucus"), filepath.Join(t.TempDir(), version)
+	current, previous := filepath.Join(t.TempDir(), "caucus"), filepath.Join(t.TempDir(), program.Previous)
 	if err := program.Build(".", current); err != nil {
 		t.Fatal(err)
 	}
-	if err := program.BuildRelease(version, previous); err != nil {
+	if err := program.BuildRelease(previous); err != nil {
 		t.Fatal(err)
 	}
 	for _, size := range []int{60, 100} {
@@ -39,7 +37,7 @@ func TestCPUPerNode(t *testing.T) {
 			ratios = append(ratios, now/cpuPerNode(t, previous, size))
 		}
 		goal.Print(fmt.Sprintf("%d nodes: CPU time per node until each lists all", size), seconds.Median(), "s")
-		goal.AtMost("  the same ÷ that of "+version, ratios.Median(), ratios.Unit(), 1.1)
+		goal.AtMost("  the same ÷ that of "+program.Previous, ratios.Median(), ratios.Unit(), 1.1)
 	}
 }
 

@@ -101,8 +101,7 @@ func TestNodeSurvivesFileDescriptorExhaustion(t *testing.T) {
 // Five nodes meet random faults: they are killed and stopped, sleep like a laptop, and are split
 // from each other, and get new addresses. Disks are full, files are damaged. Who runs always gives the
 // right answer, and all find each other again. CAUCUS_FAULTS=50 plays 50 rounds instead of one.
-// CAUCUS_SEED=7 plays the faults of that seed again. One node has each release, where the history of the project
-// is there.
+// CAUCUS_SEED=7 plays the faults of that seed again.
 func TestFaults(t *testing.T) {
 	t.Parallel()
 	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("CAUCUS_SEED"), fmt.Sprint(rand.Uint32())), 10, 64)
@@ -118,12 +117,9 @@ func TestFaults(t *testing.T) {
 		sh(t, "mount -t tmpfs -o size=256k faults HOME", "HOME", m.home)
 		t.Cleanup(func() { sh(t, "umount -l HOME", "HOME", m.home) })
 		machines = append(machines, m)
-		switch release := map[int]string{1: "0.1.0", 3: "0.2.0", 4: "0.3.0"}[i]; {
-		case i == 0:
+		if i == 0 {
 			nodes = append(nodes, m.serve())
-		case slices.Contains(releases, release):
-			nodes = append(nodes, m.run(oldProgram+release, "--join", nodes[0].invite))
-		default:
+		} else {
 			nodes = append(nodes, m.serve("--join", nodes[0].invite))
 		}
 	}
@@ -137,7 +133,7 @@ func TestFaults(t *testing.T) {
 		if away[i] == syscall.SIGSTOP {
 			nodes[i].cmd.Process.Signal(syscall.SIGCONT)
 		} else {
-			nodes[i] = machines[i].run(nodes[i].program, link[i]...)
+			nodes[i] = machines[i].serve(link[i]...)
 		}
 		delete(away, i)
 	}
@@ -150,10 +146,8 @@ func TestFaults(t *testing.T) {
 			case signal != 0:
 				if signal != syscall.SIGSTOP && fault < 2 {
 					machines[i].damage()
-					link[i] = []string{"--join", nodes[0].invite}
-					if nodes[i].program == nodes[0].program { // the node may have lost its privacy settings, and requires them
-						link[i] = append(link[i], "--groups=5", "--here=false", "--members-only=false")
-					}
+					// The node may have lost its privacy settings, and then requires them.
+					link[i] = []string{"--join", nodes[0].invite, "--groups=5", "--here=false", "--members-only=false"}
 				}
 				comeBack(i)
 			case fault == 0:

@@ -26,8 +26,11 @@ import (
 	testprogram "caucus/tests/program"
 )
 
-// program is the path of caucus. It is set inside the private network only.
-var program = os.Getenv("CAUCUS_E2E_PROGRAM")
+// The paths of caucus, and of its previous release. They are set inside the private network only.
+var (
+	program         = os.Getenv("CAUCUS_E2E_PROGRAM")
+	previousProgram = os.Getenv("CAUCUS_E2E_PREVIOUS")
+)
 
 // TestMain builds the program and runs the tests again inside a private network. The kernel
 // removes that network, and all processes in it, when the tests end in any way.
@@ -61,13 +64,13 @@ func runIn(private []string) int {
 		return 1
 	}
 	program := filepath.Join(folder, "caucus")
-	old, err := buildOld(dir)
+	previous, err := testprogram.CachedRelease() // outside the private network, since it may need modules
 	if err != nil {
 		fmt.Println(err)
 		return 1
 	}
 	cmd := exec.Command("unshare", append(private, os.Args...)...)
-	cmd.Env = append(os.Environ(), "CAUCUS_E2E_PROGRAM="+program, "CAUCUS_E2E_OLD_PROGRAM="+old)
+	cmd.Env = append(os.Environ(), "CAUCUS_E2E_PROGRAM="+program, "CAUCUS_E2E_PREVIOUS="+previous)
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 	if err := cmd.Run(); err != nil {
 		fmt.Println(err)

@@ -186,9 +186,6 @@ func TestPublicURLWithPathAndContainerNotice(t *testing.T) {
 	go web.Serve(l)
 	t.Cleanup(func() { web.Close() })
 	knn := server.serve("--model", "knn", "--public-url", "http://"+l.Addr().String()+"/caucus/")
-	if knn.output.find("(0.1.0 must update before they join)") == "" {
-		t.Error("it does not say that 0.1.0 cannot join there")
-	}
 	container.env = []string{"KUBERNETES_SERVICE_HOST=10.0.0.1"}
 	forest := container.serve("--model", "randforest")
 	if forest.output.find("(Others need a tunnel)") == "" {

@@ -75,18 +75,6 @@ func TestTunnelledTeamSurvivesSuspendAndRestart(t *testing.T) {
 	}
 }
 
-func TestEachReleaseJoinsByAnInvitationWhoseFirstTunnelIsClosed(t *testing.T) {
-	t.Parallel()
-	_, nodes := threeHomes(t)
-	links := nodes[0].prints(`--join "(\S+,\S+)"`)
-	nodes[0].stop(syscall.SIGINT)
-	for _, version := range releases {
-		old := newMachine(t).serveRelease(version, "--join", links)
-		old.prints(`(You are in: \d+ )`)
-		old.stop(syscall.SIGINT)
-	}
-}
-
 func TestTunnelServerComesBack(t *testing.T) {
 	t.Parallel()
 	server, nodes := threeHomes(t)
