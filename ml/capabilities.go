@@ -73,10 +73,3 @@ type CategoryLister interface {
 	// Categories returns all that the file has for the feature with this index.
 	Categories(column int) []string
 }
-
-// A MarkerRestorer is a model with categories such as NA, which nodes before 0.8.0 send as missing values.
-type MarkerRestorer interface {
-	Model
-	// RestoreMarkers puts those categories back into the rows of such a node.
-	RestoreMarkers(rows []Row)
-}

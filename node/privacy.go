@@ -88,7 +88,6 @@ func (c Config) LentFileDisclosure() string {
 // configuration would lend to teammates. It starts no node.
 func (c Config) Export(key *identity.Key) ([]byte, error) {
 	card := c.card()
-	card.Format = team.CardFormat
 	return lend.WriteFile(key, c.Name, card, c.LentFile, heldout.New(heldout.Config{Table: c.Table, RowIDs: c.RowIDs}, c.Model, card.Least))
 }
 

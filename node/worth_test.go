@@ -270,7 +270,7 @@ func spyOn(t *simulation.T, root string, n *running, bo node.Config, card team.C
 	heard := make(chan string, 1000)
 	spy := team.New(c, folder, log, noting{bo.Model, heard}, card)
 	t.Cleanup(func() { spy.Close() })
-	for _, topic := range []string{"round", "labels", "copy", "held-out"} { // all others that carry something
+	for _, topic := range []string{"labels", "copy", "held-out"} { // all others that carry something
 		c.Handle(cluster.Topic{Name: topic}, func(_ context.Context, _ identity.ID, body []byte) ([]byte, error) {
 			heard <- topic + string(body)
 			return nil, nil

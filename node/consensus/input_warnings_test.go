@@ -28,7 +28,7 @@ func (app) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error) {
 }
 
 func (a app) alone() *team.View {
-	card := team.NewProfile(team.Card{Card: a.Card(), Format: team.CardFormat}, 0, a)
+	card := team.NewProfile(team.Card{Card: a.Card()}, 0, a)
 	self := cluster.Member{ID: "a", Name: "ana", Online: true}
 	return team.Build(team.Facts{Self: self, Cards: map[identity.ID]*team.Profile{"a": card}})
 }

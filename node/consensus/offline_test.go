@@ -46,7 +46,7 @@ func TestRepliesListMissingOfflineMembers(t *testing.T) {
 	}}
 	f.Cards = map[identity.ID]*team.Profile{}
 	for id, model := range map[identity.ID]says{"a": 1, "b": 1, "c": 1, "d": 1, "e": 1, "f": 1, "g": 800} {
-		f.Cards[id] = team.NewProfile(team.Card{Card: model.Card(), Format: 3}, 0, model)
+		f.Cards[id] = team.NewProfile(team.Card{Card: model.Card()}, 0, model)
 	}
 	missing, notes := replies(t, team.Build(f))
 	for i := range missing {
@@ -73,7 +73,7 @@ func TestNotConfidentWhileHalfOfTeamRecentlyLeft(t *testing.T) {
 	} {
 		f := team.Facts{Self: cluster.Member{ID: "a", Name: "ana", Online: true}, Away: c.away, Cards: map[identity.ID]*team.Profile{}}
 		for _, id := range []identity.ID{"a", "b", "c"} {
-			f.Cards[id] = team.NewProfile(team.Card{Card: says(1).Card(), Format: 3}, 0, says(1))
+			f.Cards[id] = team.NewProfile(team.Card{Card: says(1).Card()}, 0, says(1))
 		}
 		v := team.Build(f)
 		one := answer(t, v, 10, consensus.Options{Here: c.here})

@@ -60,7 +60,7 @@ func viewOf[M ml.Model](part float64, models ...M) *team.View {
 		} else {
 			f.Others = append(f.Others, m)
 		}
-		f.Cards[m.ID] = team.NewProfile(team.Card{Card: model.Card(), Format: 3, Groups: set}, 0, model)
+		f.Cards[m.ID] = team.NewProfile(team.Card{Card: model.Card(), Groups: set}, 0, model)
 	}
 	return team.Build(f)
 }

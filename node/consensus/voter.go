@@ -64,10 +64,6 @@ func (r *Round) answerer(m *team.Member) (_ *team.Member, whyNot string) {
 	if o.Internal && m.Profile != nil && m.MaxRows > 0 {
 		whyNot = cmp.Or(whyNot, "it predicts only a few rows at a time")
 	}
-	fromCards := o.Internal || o.Show && r.Rows.Len() > 1 // rows for explanations and plots reveal values from members' cards
-	if fromCards && m.LentInUse == nil && r.View.IsShutOut(m) {
-		whyNot = cmp.Or(whyNot, "it must update Caucus")
-	}
 	return m, whyNot
 }
 

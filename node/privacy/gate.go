@@ -37,43 +37,36 @@ func (s Switches) DroppedInputs(m *team.Member, own ml.Card, drop []string) []st
 }
 
 var (
-	errHere     = errors.New("this node keeps its rows on its machine")
-	errNotSent  = errors.New("this node does not send its training rows there")
-	errOutdated = errors.New("it is for members only, and that needs Caucus 0.4.0 on both sides")
+	errHere    = errors.New("this node keeps its rows on its machine")
+	errNotSent = errors.New("this node does not send its training rows there")
 )
 
 // A rule says which settings block one kind of content.
 type rule struct {
 	staysHere    bool   // the content reveals this node's rows, so --here blocks it
-	anyMember    bool   // sent even to members whose release is too old to honour --members-only
-	passedOn     bool   // may include teammates' data, so any member's --members-only restricts it too, except in a reply
 	isOptIn      bool   // the content needs --send-rows
 	blockedReply string // the reply to send if the content is blocked; empty means an error
 }
 
 // rules lists every kind of content that may be sent. A new kind needs a name in api, a rule, and a sentence in report.txt.
 var rules = map[string]rule{
-	api.SentCards:     {blockedReply: noCard},
+	api.SentCards:     {},
 	api.SentCopies:    {},
 	api.SentPassedOn:  {},
 	api.SentSealed:    {},
 	api.SentHeldOut:   {},
 	api.SentVotes:     {},
 	api.SentMadeUp:    {},
-	api.SentQuestions: {staysHere: true, anyMember: true},
+	api.SentQuestions: {staysHere: true},
 	api.SentPictures:  {staysHere: true},
 	api.SentTables:    {staysHere: true},
-	api.SentTestRows:  {staysHere: true, anyMember: true},
+	api.SentTestRows:  {staysHere: true},
 	api.SentBoards:    {staysHere: true, blockedReply: "null"},
-	api.SentAnswers:   {staysHere: true, passedOn: true},
-	api.SentLabelled:  {staysHere: true, passedOn: true, blockedReply: "[]"},
-	api.SentSample:    {staysHere: true, passedOn: true, isOptIn: true},
+	api.SentAnswers:   {staysHere: true},
+	api.SentLabelled:  {staysHere: true, blockedReply: "[]"},
+	api.SentSample:    {staysHere: true, isOptIn: true},
 	api.SentGains:     {staysHere: true, isOptIn: true},
 }
-
-// noCard is the dummy model card for nodes before 0.4.0, which ignore --members-only. It makes them delete this node's real
-// card and their copy of its model. Its "target" field doubles as a message to their user.
-const noCard = `{"kind":"hidden","target":"only for members with Caucus 0.4.0 or newer","format":4}`
 
 // Gate returns the filter for outgoing messages. It blocks what the settings forbid or no rule allows, and counts the rest.
 func (c *Counter) Gate(s Switches, t *team.Team) cluster.Gate {
@@ -91,19 +84,14 @@ func (c *Counter) Gate(s Switches, t *team.Team) cluster.Gate {
 		if m.What == api.SentSample && mayForward(t.CurrentView().Member(m.To)) {
 			return nil, errNotSent
 		}
-		guarded := s.MembersOnly && !r.anyMember || r.passedOn && !m.IsReply && t.CurrentView().HasMembersOnly
-		outdated := guarded && !team.HonoursMembersOnly(c.cluster.Program(m.To))
-		stays := s.Here && r.staysHere
-		switch {
-		case !outdated && !stays:
-			c.Add(m.To, m.What, m.Count)
-			return m.Body, nil
-		case m.IsReply && r.blockedReply != "":
-			return []byte(r.blockedReply), nil
-		case stays:
+		if s.Here && r.staysHere {
+			if m.IsReply && r.blockedReply != "" {
+				return []byte(r.blockedReply), nil
+			}
 			return nil, errHere
 		}
-		return nil, errOutdated
+		c.Add(m.To, m.What, m.Count)
+		return m.Body, nil
 	}
 }
 

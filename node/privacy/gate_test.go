@@ -24,13 +24,13 @@ func testGateRejectsContentWithoutPrivacyRule(t *simulation.T) {
 	bo.gate.Store(new(privacy.OpenCounter(c, bo.team.Folder).Gate(privacy.Switches{}, bo.team)))
 
 	for _, content := range []cluster.Content{nil, cluster.SingleItem("secrets")} {
-		topic := cluster.Topic{Name: "labels", Request: content}
+		topic := cluster.Topic{Name: "card", Request: content}
 		_, err := c.Ask(t.Context(), ana, topic, nil)
 		has(t, fmt.Sprint(err), "no privacy rule allows")
 		_, err = c.Fetch(t.Context(), ana, topic, nil)
 		has(t, fmt.Sprint(err), "no privacy rule allows")
 	}
-	_, err := c.Ask(t.Context(), ana, cluster.Topic{Name: "labels", Request: cluster.SingleItem(api.SentNothing)}, nil)
+	_, err := c.Ask(t.Context(), ana, cluster.Topic{Name: "card", Request: cluster.SingleItem(api.SentNothing)}, nil)
 	check(t, err)
 }
 

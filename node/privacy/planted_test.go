@@ -88,7 +88,7 @@ func (w *witness) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, 
 func (w *witness) askAll() string {
 	ctx, c, other := w.t.Context(), w.team.Cluster, w.team.Refresh().Members[1]
 	w.note("member", 0, fmt.Sprint(other.Member))
-	for _, topic := range []string{"card", "met", "labels"} {
+	for _, topic := range []string{"card", "met"} {
 		answer, err := c.Ask(ctx, other.ID, cluster.Topic{Name: topic}, nil)
 		check(w.t, err)
 		w.note(api.SentLabelled, strings.Count(string(answer), `"features"`), answer)

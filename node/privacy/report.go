@@ -120,7 +120,7 @@ var (
 	fileText  string
 	sentences = sync.OnceValue(func() *template.Template {
 		return template.Must(template.New("node").Funcs(template.FuncMap{
-			"line": plain.Line, "join": strings.Join, "inCopy": LentModelDisclosure, "inAnswers": LentPredictionsDisclosure, "rows": ml.CountRows, "honours": team.HonoursMembersOnly,
+			"line": plain.Line, "join": strings.Join, "inCopy": LentModelDisclosure, "inAnswers": LentPredictionsDisclosure, "rows": ml.CountRows,
 			"today":   func() string { return time.Now().Format("2 January 2006") },
 			"percent": func(x float64) string { return fmt.Sprintf("%.0f%%", 100*x) },
 			"numbers": func(n ml.NumberCard) string {

@@ -51,7 +51,7 @@ func digits(most int) rule {
 // rules has a line for each number and text that is told. A new field needs one, and a sentence in report.txt.
 var rules = map[string]map[string]rule{
 	"team.Card": {
-		"Format": setting, "Folds": setting, "Digest": digest, "Skew": digits(2), "Standard": name, "Credit": name,
+		"Folds": setting, "Digest": digest, "Skew": digits(2), "Standard": name, "Credit": name,
 		"Order": digest, "Spare": name, "HandsOut": digest, "LentAnswers": ofAll,
 	},
 	"team.RowIDs":          {"Column": name},

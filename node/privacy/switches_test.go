@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/cluster"
 	"caucus/ml"
 	"caucus/node"
 	"caucus/node/api"
@@ -117,10 +116,10 @@ func testPrivacyReportCoversOptionalSettings(t *simulation.T) {
 	f.MembersOnly, f.Server, f.Nearby, f.Public, f.Card.Lends = true, true, true, "srv.us", true
 	f.Card.Number, f.Card.Groups.Same = &ml.NumberCard{Min: 1, Max: 9, Typical: 4}, []ml.Column{{Name: "site", Min: 3, Max: 3}}
 	relay := team.NewProfile(team.Card{Card: ml.Card{Asks: "models.example"}}, 0, nil)
-	f.Members = []*team.Member{{Member: cluster.Member{Name: "bo", Program: "0.3.0"}}, {Profile: relay}}
+	f.Members = []*team.Member{{Profile: relay}}
 	f.Left = &privacy.Counts{}
 	has(t, fmt.Sprint(f.Report()), "1 to 9, median 4", "through srv.us", "[site 0 - 3]", "(your model has 0)",
-		"Your model at this machine", "that it gets to models.example", "bo has Caucus 0.3.0", "Nothing.", "target value of a single row")
+		"Your model at this machine", "that it gets to models.example", "Nothing.", "target value of a single row")
 	f.Card.Kind, f.Card.Asks = "llm", "api.example"
 	has(t, fmt.Sprint(f.Report()), "The language model at api.example")
 }

@@ -133,7 +133,7 @@ func (e *Evaluator) askLabelled(
 		q := collect.Query{Name: name, Rows: all.Rows, Keys: table.Pick(all.Keys, indexes)}
 		q.Values = table.Pick(all.Values, indexes)
 		q.VoteSources = func(m *team.Member) []*team.Member {
-			answerers, _ := collect.VoteSources(v, m, isLocal || e.Here || v.IsShutOut(m))
+			answerers, _ := collect.VoteSources(v, m, isLocal || e.Here)
 			return answerers
 		}
 		for i, ballots := range e.votes.Ask(ctx, v, q) {

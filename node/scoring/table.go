@@ -88,7 +88,7 @@ func (e *Evaluator) onMeans(ctx context.Context, v *team.View, needs map[*team.M
 		switch {
 		case m.HasLentModel() && (needs[m] || validation.OriginOnTrainingRows(m) == vote.OtherRows):
 			return []*team.Member{m.VotingWith(m.Lent)}
-		case needs[m] && m.MaxRows == 0 && !m.TakesFile() && !(v.Self.MembersOnly && v.IsShutOut(m)):
+		case needs[m] && m.MaxRows == 0 && !m.TakesFile():
 			return []*team.Member{m.VotingWith(nil)}
 		}
 		return nil

@@ -12,7 +12,6 @@ import (
 	"slices"
 	"time"
 
-	"caucus"
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
@@ -24,8 +23,8 @@ import (
 const cardsFile = "cards.json"
 
 var (
-	// topicCard requests a member's Card; the reply is a cardReply in JSON. Since 0.7.0 the request has the hash of the
-	// caller's Card.Groups.
+	// topicCard requests a member's Card; the reply is a cardReply in JSON. The request has the hash of the caller's
+	// Card.Groups.
 	topicCard = cluster.Topic{Name: "card", Request: cluster.SingleItem(api.SentNothing), Reply: cluster.SingleItem(api.SentCards)}
 	// topicMet lets a joining node wait until a member has received its model card. The member replies only then, with the
 	// number of online teammates whose cards it has, in JSON.
@@ -47,8 +46,8 @@ func encodeGroups(card Card) (text, hash []byte) {
 
 // exchangeCards starts serving this node's card, fetching the other members' cards, and saving them to disk.
 func (t *Team) exchangeCards() {
-	t.Cluster.Handle(topicCard, func(ctx context.Context, from identity.ID, groupsHash []byte) ([]byte, error) {
-		reply := cardReply{Card: t.cardFor(ctx, from)}
+	t.Cluster.Handle(topicCard, func(_ context.Context, _ identity.ID, groupsHash []byte) ([]byte, error) {
+		reply := cardReply{Card: t.OwnCard()}
 		if _, hash := encodeGroups(reply.Card); bytes.Equal(hash, groupsHash) {
 			reply.Groups, reply.SameGroups = nil, true
 		}
@@ -65,50 +64,6 @@ func (t *Team) exchangeCards() {
 		}
 		t.pause(time.Duration(len(v.Members)*len(v.Members)) * 10 * time.Millisecond) // batch the writes of a large team
 	})
-}
-
-// cardFor returns this node's model card, adapted to the release of the member that asks for it:
-//   - Before 0.5.0, a member cannot handle a model for images, and gets a request to update instead.
-//   - Before 0.4.0, it recognises a shared training table only by identical statistics, so it gets its own statistics back
-//     if the table is shared. It also gets a percentage target on its own scale (12 or 0.12).
-//   - Release 0.1.0 treats 007 and 7 as different labels, so it gets the labels in its own spelling.
-func (t *Team) cardFor(ctx context.Context, id identity.ID) Card {
-	program := t.Cluster.Program(id)
-	if t.CurrentView().Self.IsImageModel() && caucus.CompareVersions(program, imagesSince) < 0 {
-		return updateForImages
-	}
-	since040 := caucus.CompareVersions(program, "0.4.0") >= 0
-	if caucus.CompareVersions(program, "0.7.0") >= 0 || since040 && !t.OwnCard().mayHaveEscapes() {
-		return t.OwnCard()
-	}
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
-	defer cancel()
-	v := t.Await(ctx, func(v *View) bool { return slices.Contains(v.withCurrentCards(), id) })
-	card, m := v.Self.Card, v.Member(id)
-	if m == nil || m.Profile == nil {
-		return card
-	}
-	card = card.withEscapesOf(m.Card.Card)
-	if since040 {
-		return card
-	}
-	if card.Groups.SameTable(m.Groups) && slices.Equal(ml.Names(card.Columns), ml.Names(m.Columns)) {
-		card.Columns, card.Groups = m.Columns, m.Groups
-	}
-	if m.IsConverted() { // the old node cannot convert the target's unit, so it must not run a copy of this model
-		card.Lends = false
-		return NewProfile(card, 0, nil).inUnitOf(m.Original().Card).Card
-	}
-	if program != "0.1.0" {
-		return card
-	}
-	card.Labels = slices.Clone(card.Labels)
-	for i, label := range v.Self.Labels {
-		if k := ml.MatchLabel(m.Labels, label); k >= 0 && ml.MatchLabel(v.Self.Labels, m.Labels[k]) == i {
-			card.Labels[i] = m.Labels[k]
-		}
-	}
-	return card
 }
 
 func (t *Team) fetchCard(ctx context.Context, m *Member) error {
@@ -144,7 +99,7 @@ func (v *View) withCurrentCards() (ids []identity.ID) {
 }
 
 // AwaitCards waits until this node and all online members have each other's cards, so that the next request gets all
-// votes. Releases before 0.3.0 reject topicMet: they fetch cards on demand.
+// votes.
 func (t *Team) AwaitCards(ctx context.Context) {
 	const maxAsked = 12             // ask only some members: in a team of 100, everyone asking everyone is 10,000 requests
 	others := map[identity.ID]int{} // the number of cards that each member reports
@@ -224,7 +179,7 @@ func (t *Team) loadCards(model ml.Model, own Card) {
 	if last := saved[self].Card; own.Lends && own.Groups.SameTable(last.Groups) {
 		own.Credit = last.Credit // reuse the saved scores, so that a restart does not change the predictions
 	}
-	own.Card, own.Format = t.UnredactedCard(model).Redacted(own.Least), CardFormat
+	own.Card = t.UnredactedCard(model).Redacted(own.Least)
 	t.facts.Cards[self] = NewProfile(own, 0, model)
 }
 

@@ -11,13 +11,6 @@ import (
 	"caucus/node/input"
 )
 
-// imagesSince is the first release that knows images.
-const imagesSince = "0.5.0"
-
-// updateForImages is a dummy model card for teammates whose release cannot handle images. Those releases show Target to
-// their users, so it holds a request to update.
-var updateForImages = Card{Card: ml.Card{Kind: "pictures", Target: "from pictures (update to Caucus " + imagesSince + " for that)"}, Format: 4}
-
 // otherInput returns a message if one model takes images and the other a table, or "".
 func otherInput(own, other *Profile) string {
 	switch {

@@ -76,45 +76,36 @@ type Profile struct {
 // A Card describes a member's model and data to its teammates. Non-members see only the embedded ml.Card.
 type Card struct {
 	ml.Card
-	Format int            `json:"format"`
 	Groups *centroids.Set `json:"summary,omitempty"`
 	Lends  bool           `json:"lends,omitempty"` // teammates may fetch a copy of the model
 
 	// MembersOnly tells each teammate to hide this member's votes, lent model and column ranges from clients that lack that
-	// teammate's password. Since format 4.
+	// teammate's password.
 	MembersOnly bool `json:"members_only,omitempty"`
 
-	// Since format 5.
 	Digest   string   `json:"digest,omitempty"`   // hash of the training table, comparable within one team
 	Folds    string   `json:"folds,omitempty"`    // whether it has out-of-fold predictions, such as FoldsReady
 	Skew     float64  `json:"skew,omitempty"`     // class imbalance of the table: see weight.ClassImbalance
 	Standard []string `json:"standard,omitempty"` // names of the standardised columns
 
-	// Since format 6.
 	Order string `json:"order,omitempty"` // hash of the target column alone, in file order
 	Spare []int  `json:"spare,omitempty"` // sorted indexes of the columns that the model does not rely on
 
 	KeepsTest bool   `json:"keeps_test,omitempty"` // the member owns a hidden test, and serves its leaderboard
 	HandsOut  string `json:"hands_out,omitempty"`  // hash of the training table that it gives to members (--hand-out)
 
-	// Since format 7.
 	LeakCheck   LeakCheck `json:"leak_check,omitzero"`
 	LentAnswers int       `json:"lent_answers,omitempty"` // number of rows whose predictions it lends instead of its model
 	Edition     Edition   `json:"edition,omitzero"`
 
-	RowIDs *RowIDs `json:"row_ids,omitempty"` // since format 8; nil without --id
+	RowIDs *RowIDs `json:"row_ids,omitempty"` // nil without --id
 
-	StatesPersons bool `json:"states_persons,omitempty"` // --person groups its folds; since format 9
+	StatesPersons bool `json:"states_persons,omitempty"` // --person groups its folds
 
 	// Credit says how well each model predicts this member's training rows; the key is the ID of the model's owner. It covers
 	// the models that teammates have lent to the member, and the member's own, which is scored out of fold.
 	Credit map[identity.ID]Credit `json:"credit,omitempty"`
 }
-
-// CardFormat is the current value of Card.Format. Release 0.1.0 sends neither Format nor Groups, and 0.2.0 sends 2. Since
-// format 4, cards are redacted for privacy. Since format 8, a vote request may carry the original text of its cells.
-// Format 9 has the requests of request.go.
-const CardFormat = 9
 
 // NewProfile builds a profile from a model card, which may be untrusted input. model makes the member's predictions.
 func NewProfile(card Card, version uint32, model ml.Model) *Profile {

@@ -54,22 +54,20 @@ func TestPercentAndFractionVotesUseQueriedNodesUnit(t *testing.T) {
 	}
 }
 
-func TestClassSpellingsOfEarlierReleasesAreMatched(t *testing.T) {
+func TestClassesMatchAcrossUnitsAndSpellings(t *testing.T) {
 	for _, c := range []struct {
 		own, its string
-		format   int
 		want     string
 	}{
-		{"10% 7%", "0.07 0.1 0.5", 2, "votes with [2 0 1] of [10% 50% 7%]"},
-		{"0.07 0.1", "10% 7%", 3, "votes with [1 0] of [0.07 0.1]"},
-		{"10% none", "0.1 none", 2, "votes with [0 1] of [10% none]"},
-		{"20% 50%", "0 1", 2, "its classes are 0, 1"},
-		{"no yes", "NO Yes no yes", 0, "votes with [0 1 0 1] of [no yes]"},
-		{"E e", "E e", 0, "votes with [0 1] of [E e]"},
+		{"10% 7%", "0.07 0.1 0.5", "votes with [2 0 1] of [10% 50% 7%]"},
+		{"0.07 0.1", "10% 7%", "votes with [1 0] of [0.07 0.1]"},
+		{"10% none", "0.1 none", "votes with [0 1] of [10% none]"},
+		{"20% 50%", "0 1", "its classes are 0, 1"},
+		{"E e", "E e", "votes with [0 1] of [E e]"},
 	} {
 		v := build(func(ana, bo, cy *mate) {
 			ana.card.Labels, bo.gone = strings.Fields(c.own), true
-			cy.card.Labels, cy.card.Format = strings.Fields(c.its), c.format
+			cy.card.Labels = strings.Fields(c.its)
 		})
 		if got := describe(v.Member("cy")); !strings.HasPrefix(got, c.want) {
 			t.Errorf("%s beside %s: got %q, want %q", c.its, c.own, got, c.want)

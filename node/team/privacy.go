@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 
-	"caucus"
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/node/api"
@@ -25,9 +24,6 @@ func ContentKind(ctx context.Context) string {
 	what, _ := ctx.Value(contentKindKey{}).(string)
 	return cmp.Or(what, api.SentQuestions)
 }
-
-// HonoursMembersOnly reports whether the given release of Caucus supports --members-only.
-func HonoursMembersOnly(program string) bool { return caucus.CompareVersions(program, "0.4.0") >= 0 }
 
 // addPublicView sets v.Public, the view for clients without the password, which omits teammates with --members-only.
 func (v *View) addPublicView(f Facts) {
@@ -59,11 +55,6 @@ func (v *View) addPublicView(f Facts) {
 	}
 	v.Public = Build(f)
 	v.Public.Measured = v.Measured
-}
-
-// IsShutOut reports whether m's release is too old to protect the data of a member that uses --members-only.
-func (v *View) IsShutOut(m *Member) bool {
-	return v.HasMembersOnly && m.ID != v.Self.ID && !HonoursMembersOnly(m.Program)
 }
 
 // LocalVoter returns a version of m that votes without rows leaving this machine, as --here demands: a teammate votes

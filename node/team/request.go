@@ -9,9 +9,9 @@ import (
 	"caucus/ml"
 )
 
-// Since format 9, a vote request has this layout. The older one in wire.go never has 0 columns, which tells them apart.
+// A vote request has this layout:
 //
-//	how many rows, 0, the sum of its flags, its timeout in milliseconds or 0, how many columns, then the values
+//	how many rows, the sum of its flags, its timeout in milliseconds or 0, how many columns, then the values
 //
 // The values are in column order, and short decimals are integers. Both make a table compress much better. The reply
 // to a request that was shed has no predictions.
@@ -38,25 +38,21 @@ func (q voteRequest) encode(withOriginals bool) []byte {
 	columns := widthOf(q.rows)
 	b := make([]byte, 0, 24+maxNumberBytes*len(q.rows)*columns)
 	b = protowire.AppendVarint(b, uint64(len(q.rows)))
-	b = append(b, 0, flag(q.outOfFold, isOutOfFold)|flag(q.isGuest, isFromGuest))
+	b = append(b, flag(q.outOfFold, isOutOfFold)|flag(q.isGuest, isFromGuest))
 	b = protowire.AppendVarint(b, uint64((q.timeout + time.Millisecond - 1).Milliseconds()))
 	b = protowire.AppendVarint(b, uint64(columns))
 	for j := range columns {
 		for _, row := range q.rows {
-			b = appendValue(b, row[j], withOriginals, true)
+			b = appendValue(b, row[j], withOriginals)
 		}
 	}
 	return b
 }
 
-// decodeRequest reads a request in either layout.
+// decodeRequest parses the output of encode.
 func decodeRequest(b []byte) (q voteRequest, err error) {
 	r := reader{rest: b}
 	n := r.count(1)
-	if r.count(1) != 0 {
-		q.rows, q.outOfFold, err = decodeRows(b)
-		return q, err
-	}
 	flags := next(&r, protowire.ConsumeVarint)
 	q.outOfFold = flags&isOutOfFold != 0
 	q.isGuest = flags&isFromGuest != 0
@@ -74,13 +70,12 @@ func decodeRequest(b []byte) (q voteRequest, err error) {
 	return q, r.err
 }
 
-// isOneNewRow reports whether an encoded request has this layout and one row, and is no part of an evaluation.
+// isOneNewRow reports whether an encoded request has one row, and is no part of an evaluation.
 func isOneNewRow(b []byte) bool {
 	r := reader{rest: b}
 	rows := r.count(1)
-	isCurrentLayout := r.count(1) == 0
 	flags := next(&r, protowire.ConsumeVarint)
-	return rows == 1 && isCurrentLayout && flags&isOutOfFold == 0
+	return rows == 1 && flags&isOutOfFold == 0
 }
 
 // powersOfTen has the divisor for each number of decimal places that a short decimal may have.

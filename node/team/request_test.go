@@ -25,12 +25,6 @@ func TestARequestKeepsItsRowsAndOptions(t *testing.T) {
 			t.Errorf("a message that ends after %d bytes is accepted", end)
 		}
 	}
-	t.Run("a released node is no guest", func(t *testing.T) {
-		got, err := decodeRequest(encodeRows(sent.rows, true, true))
-		if err != nil || !reflect.DeepEqual(got, voteRequest{rows: sent.rows, outOfFold: true}) {
-			t.Errorf("got %+v, %v", got, err)
-		}
-	})
 }
 
 func FuzzANumberArrivesExactly(f *testing.F) {
@@ -50,8 +44,7 @@ func FuzzANumberArrivesExactly(f *testing.F) {
 func FuzzARequestHasNoMoreValuesThanBytes(f *testing.F) {
 	rows := []ml.Row{{ml.Number(0.5), ml.ParseCell("007")}, {ml.Text("red"), {}}}
 	f.Add(voteRequest{rows: rows}.encode(true))
-	f.Add(encodeRows(rows, true, true))
-	f.Add([]byte("\x01\x00\x00\x00\x01\x78\x02")) // seven decimal places
+	f.Add([]byte("\x01\x00\x00\x01\x78\x02")) // seven decimal places
 	f.Fuzz(func(t *testing.T, message []byte) {
 		if q, _ := decodeRequest(message); len(q.rows)*widthOf(q.rows) > len(message) || q.timeout < 0 {
 			t.Errorf("%d rows, timeout %v", len(q.rows), q.timeout)
@@ -68,7 +61,6 @@ func TestOnlyOneNewRowMayBeAnsweredInline(t *testing.T) {
 		"one row":       {voteRequest{rows: []ml.Row{row}, isGuest: true}.encode(false), true},
 		"two rows":      {voteRequest{rows: []ml.Row{row, row}}.encode(false), false},
 		"an evaluation": {voteRequest{rows: []ml.Row{row}, outOfFold: true}.encode(false), false},
-		"an old layout": {encodeRows([]ml.Row{row}, true, false), false},
 		"nothing":       {nil, false},
 	} {
 		if got := isOneNewRow(c.request); got != c.want {

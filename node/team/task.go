@@ -78,18 +78,6 @@ func shareLabel(a, b *Profile) bool {
 	return slices.ContainsFunc(a.keys, func(key string) bool { return slices.Contains(b.keys, key) })
 }
 
-// UpdateNotes tells the user what a teammate cannot get from this node until it updates Caucus. a is this node, b the
-// teammate.
-func UpdateNotes(a, b *Profile) (notes []string) {
-	if a.MembersOnly && b.Format < 4 {
-		return []string{"it must update Caucus: it does not know the members-only setting (--members-only), so it gets no vote, model card or lent model from you"}
-	}
-	if m, ok := a.model.(ml.BuiltIn); ok && a.Lends && m.Format() > b.Format {
-		notes = append(notes, "it must update Caucus to use your lent model. Until then, it queries your node")
-	}
-	return notes
-}
-
 // excludeOtherScales bars members from voting if their target or features are scaled unlike this node's, for example
 // standardised.
 func excludeOtherScales(all []*Member) {
@@ -102,8 +90,7 @@ func excludeOtherScales(all []*Member) {
 }
 
 // mergeLabels returns the union of the voters' labels, and maps each member's labels to it. Spellings such as "Yes" and
-// "yes" are merged, unless some member has both as separate labels. Members on release 0.1.0 do not prevent a merge, since
-// that release always keeps spellings apart.
+// "yes" are merged, unless some member has both as separate labels.
 func mergeLabels(all []*Member) (labels []string) {
 	uses, keys, twice := map[string]int{}, map[string]string{}, map[string]bool{}
 	for _, v := range all {
@@ -113,7 +100,9 @@ func mergeLabels(all []*Member) (labels []string) {
 		seen := map[string]bool{}
 		for i, key := range v.keys {
 			uses[v.Labels[i]]++
-			twice[key], seen[key], keys[v.Labels[i]] = twice[key] || seen[key] && v.Format > 0, true, key
+			keys[v.Labels[i]] = key
+			twice[key] = twice[key] || seen[key]
+			seen[key] = true
 		}
 	}
 	for label, key := range keys {

@@ -8,7 +8,6 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
-	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/note"
@@ -116,7 +115,6 @@ func Build(f Facts) *View {
 	matchTables(v.Members, f.Learned)
 	addMismatches(v.Members, f.OwnValidation.Mismatches)
 	namesakes := findNamesakes(v.Members)
-	var outdated []string
 	for _, m := range v.Members {
 		if uses[m.Name] > 1 {
 			m.Name += " (" + m.ID.Short() + ")"
@@ -130,16 +128,10 @@ func Build(f Facts) *View {
 			continue
 		}
 		v.Voters, v.timeout = append(v.Voters, m), max(v.timeout, m.timeout)
-		if m.Online && m.Profile != nil && m.Format == 0 {
-			outdated = append(outdated, m.Name)
-		}
 	}
 	for _, m := range namesakes {
 		m.HasNamesake = true
 		v.warn(m.Name + ": " + m.NamesakeNote())
-	}
-	if outdated != nil {
-		v.warn(phrase.Names(outdated) + " should update Caucus: version 0.1.0 shares no centroids, which similarity weighting needs")
 	}
 	v.warn(v.noGainNotes()...)
 	v.Similarity = sync.OnceValue(func() *similarity.Index { return SimilarityIndex(v.Voters, (*Member).CanVote) })

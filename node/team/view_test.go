@@ -34,8 +34,8 @@ func build(change func(ana, bo, cy *mate)) *team.View {
 		mates = append(mates, &mate{
 			Member: cluster.Member{ID: identity.ID(name), Name: name, Online: true, Since: time.Date(2026, 1, 1, 10, 32, 0, 0, time.UTC)},
 			card: team.Card{
-				Card:   ml.Card{Target: "grade", Labels: []string{"no", "yes"}, Columns: []ml.Column{{Name: "weight", Min: 40, Max: 90, Typical: 60}}},
-				Format: 3, Lends: true, Groups: &centroids.Set{Rows: []int{50}, Means: [][]float64{{0.1}}},
+				Card:  ml.Card{Target: "grade", Labels: []string{"no", "yes"}, Columns: []ml.Column{{Name: "weight", Min: 40, Max: 90, Typical: 60}}},
+				Lends: true, Groups: &centroids.Set{Rows: []int{50}, Means: [][]float64{{0.1}}},
 			},
 		})
 	}

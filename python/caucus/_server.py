@@ -16,7 +16,7 @@ from . import _columnar as columnar
 from ._votes import reply_columns
 
 BRIDGE_VERSION = 1
-MAX_CONNECTIONS = 400  # select takes 512 on Windows. Only a binary before 0.9.0 opens more than a few
+MAX_CONNECTIONS = 400  # select takes 512 on Windows
 MAX_HEAD = 64 << 10
 MAX_BODY = 512 << 20
 READ_SIZE = 256 << 10

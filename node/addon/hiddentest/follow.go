@@ -9,21 +9,19 @@ import (
 	"strings"
 	"time"
 
-	"caucus"
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/node/api"
 	"caucus/node/team"
 )
 
-// topicNextBoard is topicBoard as a long poll, since 0.7.0. The request is an Audience, a space, and the digest of the
+// topicNextBoard is topicBoard as a long poll. The request is an Audience, a space, and the digest of the
 // leaderboard JSON that the caller has. The reply comes once the leaderboard has another digest. It is compressed by zlib
 // with the caller's JSON as the dictionary, so it is little larger than the change.
 var topicNextBoard = cluster.Topic{Name: "next-board", Request: topicBoard.Request, Reply: topicBoard.Reply}
 
 const (
-	checkInterval = time.Second     // how often the test's owner looks for a change, while somebody watches
-	pollInterval  = 2 * time.Second // how often to poll a test's owner that is too old for topicNextBoard
+	checkInterval = time.Second // how often the test's owner looks for a change, while somebody watches
 	maxBoardBytes = 4 << 20
 )
 
@@ -74,16 +72,13 @@ func (c *Contest) markOwn(board *api.Board, to Audience) *api.Board {
 // follow calls show with the result of Leaderboard, now and after each change, until ctx ends. It may repeat a leaderboard.
 func (c *Contest) follow(ctx context.Context, to Audience, show func(*api.Board)) {
 	for ctx.Err() == nil {
-		v, pause := c.team.CurrentView(), checkInterval
+		v := c.team.CurrentView()
 		if owner := c.boardOwner(v); owner != "" && owner != v.Self.ID {
-			pause = pollInterval
-			if caucus.CompareVersions(c.team.Cluster.Program(owner), "0.7.0") >= 0 {
-				c.followMember(ctx, owner, to, show)
-			}
+			c.followMember(ctx, owner, to, show)
 		}
 		if ctx.Err() == nil {
 			show(c.Leaderboard(ctx, to))
-			sleep(ctx, pause)
+			sleep(ctx, checkInterval)
 		}
 	}
 }

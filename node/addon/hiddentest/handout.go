@@ -35,7 +35,7 @@ type Offer struct {
 	KeeperName string      `json:"keeper_name,omitempty"`
 	Digest     string      `json:"digest,omitempty"` // hash of the table
 
-	IsRelayed bool `json:"relayed,omitempty"` // set in FetchOffer's result if a member other than Keeper answered; since 0.7.0
+	IsRelayed bool `json:"relayed,omitempty"` // set in FetchOffer's result if a member other than Keeper answered
 }
 
 // A HandOut is the training table that the hidden test's owner, such as a teacher, gives to the other members.

@@ -12,7 +12,6 @@ import (
 	"sync"
 	"time"
 
-	"caucus"
 	"caucus/cluster/identity"
 	"caucus/cluster/reach"
 	"caucus/internal/phrase"
@@ -43,7 +42,7 @@ type votes struct {
 	IsTooGood   bool            // the score suggests leakage, so it must not raise the member's voting weight
 	Key         uint64          // hash of the inputs and the model's card; see keyOf
 
-	// These fields let votesOf reuse saved votes after rows were deleted from the test. Added in 0.7.0.
+	// These fields let votesOf reuse saved votes after rows were deleted from the test.
 	Card      uint64   // hash of the model's card
 	Questions []uint64 // hash of the row of each prediction
 }
@@ -141,8 +140,6 @@ func (k *scorekeeper) answerer(v *team.View, m *team.Member) (_ *team.Member, wh
 // node".
 func otherTask(self, m *team.Member) string {
 	switch hasFlowers := m.IsIris() && !self.IsIris(); {
-	case hasFlowers && self.HandsOut != "" && caucus.CompareVersions(m.Program, "0.6.0") < 0:
-		return "it must update Caucus to get the table, or bring it as a file"
 	case hasFlowers && self.HandsOut != "":
 		return "it has only the Iris example, and must restart to get the table"
 	case hasFlowers:

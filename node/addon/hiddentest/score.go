@@ -67,9 +67,6 @@ func (t *Test) score(v *team.View, m *team.Member, ballots []vote.Ballot, predic
 		}
 	}
 	maxTrainedOn := len(ballots) / 20
-	if m.Format < 6 { // before 0.6.0, a node also reports chance duplicates as rows it was trained on, so tolerate more
-		maxTrainedOn = len(ballots) / 2
-	}
 	r.Figure = t.grade(predicted)
 	switch {
 	case voted == 0 || math.IsInf(r.Figure, 0):

@@ -31,16 +31,14 @@ func newClient(m *machine.Machine, link identity.Link) *http.Client {
 	return &http.Client{Timeout: 30 * time.Minute, Transport: transport}
 }
 
-var errNoRoute = errors.New("that node is older than Caucus 0.6.0, so it hands out no table")
-
 // FetchOffer asks the node at a join link what its team predicts, and who offers a training table. It needs no local node.
 func FetchOffer(ctx context.Context, m *machine.Machine, link identity.Link) (Offer, error) {
-	t, err := get(ctx, m, link, "?rows=false")
-	if err == nil {
+	if link.Token != nil {
+		t, err := get(ctx, m, link, "?rows=false")
+		if err != nil {
+			return Offer{}, err
+		}
 		return t.Offer, nil
-	}
-	if !errors.Is(err, errNoRoute) && link.Token != nil {
-		return Offer{}, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
@@ -85,7 +83,7 @@ func get(ctx context.Context, m *machine.Machine, link identity.Link, query stri
 	case http.StatusForbidden:
 		return nil, errors.New(`this join link is not valid any more. Ask a teammate for a new one: "caucus invite" prints it`)
 	case http.StatusNotFound, http.StatusUnauthorized:
-		return nil, errNoRoute
+		return nil, fmt.Errorf("no node responds at %s: HTTP status %d", link.URL, reply.StatusCode)
 	}
 	return nil, fmt.Errorf("the node at %s cannot send the table now (HTTP status %d). Try again in a moment", link.URL, reply.StatusCode)
 }

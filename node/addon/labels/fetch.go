@@ -15,7 +15,6 @@ import (
 )
 
 // topicLabels transfers a member's labelled rows as a JSON list. A row that the caller already has is replaced by its hash.
-// Members with release 0.1.0 ask for the whole list.
 var topicLabels = cluster.Topic{Name: "labels", Request: cluster.SingleItem(api.SentNothing), Reply: sentRows}
 
 func sentRows(_ context.Context, body []byte) (string, int) {

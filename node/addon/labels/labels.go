@@ -7,7 +7,6 @@ package labels
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -90,9 +89,6 @@ func Start(srv *server.Server, c Config) (*Store, error) {
 	}
 	routes{srv, s}.add()
 	t.Cluster.HandleFetch(topicLabels, s.send)
-	t.Cluster.Handle(topicLabels, func(context.Context, identity.ID, []byte) ([]byte, error) {
-		return json.Marshal(s.Rows())
-	})
 	t.FetchMissing(10*time.Second,
 		func(m *team.Member) bool {
 			return m.SharesTask() && s.RecordDigest(m.ID, m.Name, m.LabelsDigest) && !m.CardPending

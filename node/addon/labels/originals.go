@@ -7,7 +7,7 @@ import (
 	"caucus/ml"
 )
 
-// rowJSON is a Row as it is stored and sent. Releases before 0.8.0 ignore Originals.
+// rowJSON is a Row as it is stored and sent.
 type rowJSON struct {
 	Features  map[string]ml.Value `json:"features"`
 	Label     string              `json:"label"`

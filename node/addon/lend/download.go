@@ -7,12 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"time"
 
 	"caucus/cluster/identity"
-	"caucus/ml"
 	"caucus/node/model/lent"
-	"caucus/node/team"
 )
 
 // The download protocol: a request is the SHA-256 of the file, then the number of bytes received so far. The reply is the
@@ -34,9 +31,8 @@ func Send(w io.Writer, file, have []byte) error {
 
 // A download is the part of a file that has arrived so far.
 type download struct {
-	sum     [sha256.Size]byte
-	file    []byte
-	refused *uint32 // version of an unsigned model that was unusable and is not requested again; nil if none
+	sum  [sha256.Size]byte
+	file []byte
 }
 
 // read downloads the rest of the file. It starts from the beginning if the sender's file has a different hash.
@@ -116,46 +112,4 @@ func (c *Store) fetchParts(m *manifest, askModel, askVotes source) (err error) {
 	}
 	c.setModel(p)
 	return nil
-}
-
-// LacksUnsigned reports whether this node should download an unsigned copy from m: m lends with a release before 0.7.0, this
-// node lacks m's current model, and there is room for it.
-func (c *Store) LacksUnsigned(m *team.Member) bool {
-	if m.Profile == nil || m.CardPending || !m.Lends || m.Edition.Run != 0 || !hasRoom(c.snapshot(), m.ID) {
-		return false
-	}
-	old, d := c.state(m.ID)
-	return (old.model == nil || old.model.Version != m.Version) && (d.refused == nil || *d.refused != m.Version)
-}
-
-// FetchUnsigned downloads the model of a member for which LacksUnsigned is true. Only one call per member may run at a time.
-func (c *Store) FetchUnsigned(m *team.Member, ask source) (err error) {
-	if !hasRoom(c.snapshot(), m.ID) {
-		return errNoRoom
-	}
-	l, d := c.state(m.ID)
-	old := l.model
-	if d.file == nil && old != nil { // usually the model is unchanged, and then only its hash is transferred
-		d.sum, d.file = sha256.Sum256(old.File), old.File
-	}
-	if err := d.read(ask); err != nil {
-		return err
-	}
-	fetched := &borrowed{ID: m.ID, Card: m.Original().Card, LentModel: team.LentModel{Name: m.Name, Version: m.Version, Time: time.Now(), File: d.file}}
-	d.file, d.refused = nil, new(m.Version)
-	if len(fetched.File) <= lent.MaxSize && sha256.Sum256(fetched.File) != d.sum {
-		return errors.New("the lent model is damaged")
-	}
-	if old != nil && bytes.Equal(old.File, fetched.File) && ml.MatchesCard(old.Model, fetched.Card) { // same model; only the card changed
-		fetched.Model, d.refused = old.Model, nil
-		return c.setUnsigned(fetched, l.newest != nil)
-	}
-	if fetched.Model, err = lent.Read(fetched.File, fetched.Card); err == nil {
-		err = lent.CheckSpeed(fetched.Model, fetched.Card)
-	}
-	if err != nil {
-		return fmt.Errorf("%w: %w", errUnusable, err)
-	}
-	d.refused = nil
-	return c.setUnsigned(fetched, true)
 }

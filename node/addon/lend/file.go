@@ -22,8 +22,8 @@ import (
 )
 
 const (
-	fileFormat  = "caucus model" // the same as in model files, so that an older release asks the user to update
-	fileVersion = 7
+	fileFormat  = "caucus model" // the same as in model files
+	fileVersion = 12
 	maxFile     = (maxManifest + lent.MaxSize + maxVotes) * 3 / 2 // bytes of JSON, in which the parts are base64
 )
 
@@ -89,7 +89,7 @@ func Unsigned(name string, saved time.Time, card team.Card, file []byte, model m
 
 // Trained wraps a model file that "caucus train" saved.
 func Trained(name string, saved time.Time, file []byte, model *train.Model) (*SignedModel, error) {
-	card := team.Card{Card: model.Card().Redacted(0), Format: team.CardFormat}
+	card := team.Card{Card: model.Card().Redacted(0)}
 	// Make up a table digest that matches no member's, so that validation tests this model on this node's rows. The test is
 	// fair even if the model was trained on some of them: it has fingerprints of its training rows, and flags those.
 	card.Digest = hex.EncodeToString(sumOf(file))

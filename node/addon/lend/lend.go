@@ -117,14 +117,9 @@ func (e *exchange) show() {
 // isLent reports whether this node may keep a copy of the given edition. It may not if the owner is no longer a member, or
 // has since sent a card that says that it lends nothing.
 func (e *exchange) isLent(owner identity.ID, edition team.Edition) bool {
-	card, m := e.team.CardOf(owner), e.team.CurrentView().Member(owner)
-	switch {
-	case !e.team.Cluster.IsKnownMember(owner):
-		return false
-	case card == nil || card.IsLender():
-		return true
-	case card.Format < signedSince && m != nil && m.Online && !m.CardPending: // the owner has gone back to an older release
+	if !e.team.Cluster.IsKnownMember(owner) {
 		return false
 	}
-	return edition.After(card.Edition)
+	card := e.team.CardOf(owner)
+	return card == nil || card.IsLender() || edition.After(card.Edition)
 }

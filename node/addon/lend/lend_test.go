@@ -13,7 +13,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
 	"caucus/ml"
@@ -55,8 +54,15 @@ func open(t testing.TB, root string) (copies *lend.Store, stop func() error) {
 	return copies, folder.Close
 }
 
-func lender(version uint32, card ml.Card) *team.Member {
-	return &team.Member{Member: cluster.Member{ID: "bo", Name: "bo", Version: version}, Profile: team.NewProfile(team.Card{Card: card, Lends: true}, version, nil)}
+// bo is the member who lends.
+var bo = identity.Generate()
+
+// runOf returns the run in which bo has lent the copy that votes, or 0 if there is none.
+func runOf(copies *lend.Store) int64 {
+	if kept := copies.All()[bo.ID()]; kept != nil {
+		return kept.Profile.Edition.Run
+	}
+	return 0
 }
 
 // sender sends a file. The line may break after some bytes.
@@ -99,7 +105,7 @@ func TestInvalidLentModelIsRejectedAndOldOneKept(t *testing.T) {
 	copies, stop := open(t, root)
 	good := fitted(t, "tree")
 	file := pack(t, good)
-	if err := copies.FetchUnsigned(lender(1, good.Card()), (&sender{file: file}).ask); err != nil {
+	if err := copies.Borrow(bo, 1, good.Card(), file, (&sender{file: file}).ask); err != nil {
 		t.Fatal(err)
 	}
 	var bomb bytes.Buffer
@@ -118,27 +124,27 @@ func TestInvalidLentModelIsRejectedAndOldOneKept(t *testing.T) {
 		{"huge", make([]byte, 40<<20), good.Card()},
 		{"bomb", bomb.Bytes(), good.Card()},
 		{"no model", []byte("<html>"), good.Card()},
-		{"empty", nil, good.Card()},
 		{"another task", file, other},
 	} {
-		bo := lender(uint32(i+2), c.card)
-		if err := copies.FetchUnsigned(bo, (&sender{file: c.file}).ask); err == nil {
-			t.Errorf("%s: it was taken", c.name)
+		err := copies.Borrow(bo, int64(i+2), c.card, c.file, (&sender{file: c.file}).ask)
+		if !errors.Is(err, lend.ErrUnusable) {
+			t.Errorf("%s: got %v", c.name, err)
 		}
-		if copies.LacksUnsigned(bo) {
-			t.Errorf("%s: the same version was fetched again", c.name)
-		}
-		if kept := copies.All()["bo"]; kept == nil || kept.Version != 1 {
+		if runOf(copies) != 1 {
 			t.Errorf("%s: the old copy is gone", c.name)
 		}
 	}
+	err := copies.Borrow(bo, 99, good.Card(), pack(t, fitted(t, "bayes")), (&sender{}).ask)
+	if !errors.Is(err, lend.ErrUnusable) || runOf(copies) != 1 {
+		t.Errorf("after an empty file, the copy of run %d votes: %v", runOf(copies), err)
+	}
 	stop()
 	copies, _ = open(t, root)
-	if kept := copies.All()["bo"]; kept == nil || kept.Version != 1 {
+	if runOf(copies) != 1 {
 		t.Error("after a restart, the old copy is gone")
 	}
 	copies.Prune(func(identity.ID, team.Edition) bool { return false })
-	if copies.All()["bo"] != nil {
+	if runOf(copies) != 0 {
 		t.Error("who lends no more is not forgotten")
 	}
 }
@@ -147,16 +153,15 @@ func TestTransferResumesAfterDisconnect(t *testing.T) {
 	copies, _ := open(t, t.TempDir())
 	m := fitted(t, "tree")
 	s := &sender{file: pack(t, m), breaks: 32 + 100}
-	bo := lender(1, m.Card())
-	if err := copies.FetchUnsigned(bo, s.ask); err == nil {
+	if err := copies.Borrow(bo, 1, m.Card(), s.file, s.ask); err == nil {
 		t.Error("the line did not break")
 	}
 	s.breaks = 0
-	if err := copies.FetchUnsigned(bo, s.ask); err != nil || s.sends != len(s.file)-100 || copies.All()["bo"] == nil {
+	if err := copies.Borrow(bo, 1, m.Card(), s.file, s.ask); err != nil || s.sends != len(s.file)-100 || runOf(copies) != 1 {
 		t.Errorf("%d of %d bytes came again: %v", s.sends, len(s.file), err)
 	}
-	bo.Version = 2 // only its node has started again
-	if err := copies.FetchUnsigned(bo, s.ask); err != nil || s.sends != 0 || copies.All()["bo"].Version != 2 {
+	s.sends = 0 // now only its node starts again
+	if err := copies.Borrow(bo, 2, m.Card(), s.file, s.ask); err != nil || s.sends != 0 || runOf(copies) != 2 {
 		t.Errorf("%d bytes of the same model came again: %v", s.sends, err)
 	}
 }
@@ -173,18 +178,17 @@ func FuzzCopy(f *testing.F) {
 	}
 	f.Add(text)
 	copies, _ := open(f, f.TempDir())
-	version := uint32(0)
+	run := int64(0)
 	f.Fuzz(func(t *testing.T, text []byte) {
 		var file bytes.Buffer
 		z := gzip.NewWriter(&file)
 		z.Write(text)
 		z.Close()
-		version++
-		bo := lender(version, m.Card())
-		if copies.FetchUnsigned(bo, (&sender{file: file.Bytes()}).ask) != nil {
+		run++
+		if copies.Borrow(bo, run, m.Card(), file.Bytes(), (&sender{file: file.Bytes()}).ask) != nil {
 			return
 		}
-		_, err := copies.All()["bo"].Model.Predict(t.Context(), []ml.Row{dataset.Iris().Row(0)})
+		_, err := copies.All()[bo.ID()].Model.Predict(t.Context(), []ml.Row{dataset.Iris().Row(0)})
 		if err != nil {
 			t.Error(err)
 		}

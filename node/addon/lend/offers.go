@@ -20,9 +20,6 @@ import (
 // has. In a team where nobody lends, nothing is sent.
 var topicOffers = cluster.Topic{Name: "copy-offers", Request: cluster.SingleItem(api.SentNothing), Reply: cluster.SingleItem(api.SentNothing)}
 
-// signedSince is the first card format (Card.Format) whose nodes sign copies and pass them on.
-const signedSince = 7
-
 // An offer tells a member that the sender has a certain manifest. Offers are not signed, so they are not trusted: the most
 // that one can do is start a download, or add a name to the list of missing members.
 type offer struct {
@@ -89,7 +86,7 @@ func (e *exchange) offers() (offers []offer) {
 }
 
 func takesOffers(m *team.Member) bool {
-	return m.Online && m.Profile != nil && !m.CardPending && m.Format >= signedSince
+	return m.Online && m.Profile != nil && !m.CardPending
 }
 
 // lacksOffers reports whether m lacks this node's current offers.

@@ -104,7 +104,6 @@ func (e *exchange) settleWith(ctx context.Context, id identity.ID) (hasCopy, isS
 func (e *exchange) export(c *gin.Context) (any, error) {
 	name := cmp.Or(c.Query("name"), e.team.Folder.Name())
 	if e.own.File == nil || !e.own.MaySend(c.Request.Context().Done()) {
-		// Released versions of the Python package match on "lends nothing".
 		return nil, api.NewProblem(http.StatusConflict, "this node lends nothing, so there is nothing to export. Turn on lending (--lend)")
 	}
 	if err := e.own.Policy.CheckPredictions(); err != nil {

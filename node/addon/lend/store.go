@@ -22,7 +22,7 @@ import (
 // Each owner has a file in these subfolders of the state directory.
 const (
 	lentFolder     = "lent"      // the owner's copy; see the type borrowed
-	manifestFolder = "manifests" // the newest manifests: they change more often than the copy, and outlive it; since format 7
+	manifestFolder = "manifests" // the newest manifests: they change more often than the copy, and outlive it
 )
 
 // maxOwners is how many owners a node keeps track of, including those who have withdrawn their copy. A further owner
@@ -36,7 +36,7 @@ type borrowed struct {
 	ID   identity.ID
 	Card ml.Card
 	team.LentModel
-	Manifest []byte `json:",omitempty"` // since format 7, like Votes
+	Manifest []byte `json:",omitempty"` // nil for an unsigned copy, which votes but is not passed on
 	Votes    []byte `json:",omitempty"`
 }
 
@@ -44,7 +44,7 @@ type borrowed struct {
 type loan struct {
 	newest      *manifest       // the newest manifest seen from the owner; older ones are refused
 	model       *team.LentModel // the copy that votes; it lags behind newest while new parts are being downloaded
-	signedModel *SignedModel    // the same copy in signed form, to pass on; nil if its owner has a release before 0.7.0
+	signedModel *SignedModel    // the same copy in signed form, to pass on; nil if it was stored without a manifest
 }
 
 // isComplete reports whether this node has all that the newest manifest describes.
@@ -231,22 +231,6 @@ func (c *Store) setModel(p *SignedModel) {
 		c.loans[p.owner] = loan{p.manifest, copied, p}
 		c.write(lentFolder, p.owner, text)
 	}
-}
-
-// setUnsigned stores a copy without a manifest, as lent by a release before 0.7.0. hasChanged also saves it to disk.
-func (c *Store) setUnsigned(fetched *borrowed, hasChanged bool) error {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if !hasRoom(c.loans, fetched.ID) { // concurrent downloads have taken the last free slot
-		return errNoRoom
-	}
-	c.loans[fetched.ID] = loan{model: &fetched.LentModel}
-	if hasChanged {
-		text, _ := json.Marshal(fetched) // cannot fail: the card came as JSON
-		c.remove(manifestFolder, fetched.ID)
-		c.write(lentFolder, fetched.ID, text)
-	}
-	return nil
 }
 
 func (c *Store) write(subfolder string, id identity.ID, content []byte) {

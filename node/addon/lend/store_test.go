@@ -2,7 +2,6 @@ package lend_test
 
 import (
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
@@ -20,15 +19,15 @@ func TestLentModelIsSavedOnceDiskRecovers(t *testing.T) {
 		t.Fatal(err)
 	}
 	m := fitted(t, "tree")
-	s, bo := &sender{file: pack(t, m)}, lender(1, m.Card())
-	if err := copies.FetchUnsigned(bo, s.ask); err != nil || copies.All()["bo"] == nil {
+	s := &sender{file: pack(t, m)}
+	if err := copies.Borrow(bo, 1, m.Card(), s.file, s.ask); err != nil || runOf(copies) != 1 {
 		t.Fatalf("the copy should vote, and be saved later: %v", err)
 	}
 	if err := os.Mkdir(folder, 0o700); err != nil {
 		t.Fatal(err)
 	}
 	stop()
-	if copies, _ = open(t, root); copies.All()["bo"] == nil {
+	if copies, _ = open(t, root); runOf(copies) != 1 {
 		t.Error("after a restart, the copy is gone")
 	}
 }
@@ -49,20 +48,20 @@ func TestUnreadableLentModelIsKeptAndCorruptOneDeleted(t *testing.T) {
 func TestLentModelIsNotFetchedBeyondCountLimit(t *testing.T) {
 	copies, _ := open(t, t.TempDir())
 	m := fitted(t, "bayes")
-	s, last := &sender{file: pack(t, m)}, lender(1, m.Card())
-	for i := range lent.MaxCopies {
-		member := lender(1, m.Card())
-		member.ID = identity.ID(fmt.Sprint(i))
-		if err := copies.FetchUnsigned(member, s.ask); err != nil {
+	s := &sender{file: pack(t, m)}
+	var other *identity.Key
+	for range lent.MaxCopies {
+		other = identity.Generate()
+		if err := copies.Borrow(other, 1, m.Card(), s.file, s.ask); err != nil {
 			t.Fatal(err)
 		}
 	}
 	s.sends = 0
-	if err := copies.FetchUnsigned(last, s.ask); err == nil || s.sends != 0 || copies.LacksUnsigned(last) {
+	if err := copies.Borrow(bo, 1, m.Card(), s.file, s.ask); err == nil || s.sends != 0 {
 		t.Errorf("%d bytes of one more came: %v", s.sends, err)
 	}
-	copies.Prune(func(id identity.ID, _ team.Edition) bool { return id != "0" })
-	if !copies.LacksUnsigned(last) {
-		t.Error("it is not fetched, although there is room now")
+	copies.Prune(func(id identity.ID, _ team.Edition) bool { return id != other.ID() })
+	if err := copies.Borrow(bo, 1, m.Card(), s.file, s.ask); err != nil || runOf(copies) != 1 {
+		t.Errorf("it is not fetched, although there is room now: %v", err)
 	}
 }

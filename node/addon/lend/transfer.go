@@ -18,7 +18,7 @@ import (
 // The topics that transfer a copy. A request on topicManifest is the owner's id. The other three use the protocol of Send.
 var (
 	topicManifest = cluster.Topic{Name: "copy-manifest", Request: cluster.SingleItem(api.SentNothing), Reply: cluster.SingleItem(api.SentCards)}
-	topicCopy     = downloadTopic("copy", api.SentCopies) // the member's own model; all releases since 0.2.0 know it
+	topicCopy     = downloadTopic("copy", api.SentCopies) // the member's own model
 	topicPassedOn = downloadTopic("copy-passed-on", api.SentPassedOn)
 	topicVotes    = downloadTopic("copy-votes", api.SentSealed)
 )
@@ -83,17 +83,16 @@ func (e *exchange) serveParts() {
 
 // canFetchFrom reports whether m offers a copy that this node wants and is not already downloading.
 func (e *exchange) canFetchFrom(m *team.Member) bool {
-	isFree := func(owner identity.ID) bool { _, isBusy := e.fetching.Load(owner); return !isBusy }
-	return isFree(m.ID) && e.store.LacksUnsigned(m) || slices.ContainsFunc(e.wanted(m.ID), func(o offer) bool { return isFree(o.Owner) })
+	return slices.ContainsFunc(e.wanted(m.ID), func(o offer) bool {
+		_, isBusy := e.fetching.Load(o.Owner)
+		return !isBusy
+	})
 }
 
 // fetchFrom downloads all that this node wants from m.
 func (e *exchange) fetchFrom(ctx context.Context, m *team.Member) (problems error) {
 	ask := func(topic cluster.Topic) source {
 		return func(have []byte) (io.ReadCloser, error) { return e.team.Cluster.Fetch(ctx, m.ID, topic, have) }
-	}
-	if e.store.LacksUnsigned(m) {
-		problems = e.fetchOnce(m.ID, m.Name, func() error { return e.store.FetchUnsigned(m, ask(topicCopy)) })
 	}
 	for _, o := range e.wanted(m.ID) {
 		err := e.fetchOnce(o.Owner, o.Name, func() error { return e.fetchOffer(m.ID, o, ask) })

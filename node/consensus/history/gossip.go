@@ -1,14 +1,12 @@
 package history
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"time"
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
-	"caucus/cluster/replog"
 	"caucus/node/api"
 )
 
@@ -39,17 +37,10 @@ func Records(here bool) cluster.RecordsConfig {
 	return cluster.RecordsConfig{What: api.SentAnswers, NoRelay: here, Validate: validate}
 }
 
-// spread appends a result to the replicated log, and announces it to old releases. It returns false if the result is not in the
-// log, because of the limit on rate or size.
-func (r *Recent) spread(res *result, round *ownRound) bool {
+// spread appends a result to the replicated log. It returns false if the log's limit on rate or size keeps it out.
+func (r *Recent) spread(res *result) bool {
 	log := r.cluster.Records()
-	if !log.Allow() {
-		return false
-	}
-	if round.answer.Invited > 1 {
-		r.announce(res, len(round.View.Labels) == 0)
-	}
-	return log.Append(r.cluster.Audience(), encodeResult(res)) == nil
+	return log.Allow() && log.Append(r.cluster.Audience(), encodeResult(res)) == nil
 }
 
 func encodeResult(res *result) []byte {
@@ -76,47 +67,4 @@ func decodeResult(payload []byte) (*result, error) {
 		}
 	}
 	return res, nil
-}
-
-// topicAnnouncement carries a result from the asker to each member, if one of the two has a release before 0.8.0.
-var topicAnnouncement = cluster.Topic{Name: "round", Request: cluster.SingleItem(api.SentAnswers), Reply: cluster.SingleItem(api.SentNothing)}
-
-// An announcement is a result as releases before 0.8.0 send it.
-type announcement struct {
-	ID     string                 `json:"id"`
-	Asked  string                 `json:"asked"`
-	Label  string                 `json:"label"`
-	Status string                 `json:"status"`
-	Text   string                 `json:"text"`
-	Votes  map[identity.ID]string `json:"votes"`
-	Number bool                   `json:"number,omitempty"` // regression: Label and Votes hold formatted numbers
-}
-
-func (r *Recent) announce(res *result, isRegression bool) {
-	a := announcement{res.id, res.askerName, res.label, res.status, res.summary, map[identity.ID]string{}, isRegression && len(res.votes) > 0}
-	for _, v := range res.votes {
-		a.Votes[v.member] = v.label
-	}
-	if message, err := json.Marshal(a); err == nil && len(message) <= replog.MaxRecordBytes {
-		r.cluster.BroadcastToLegacy(topicAnnouncement, message)
-	}
-}
-
-func (r *Recent) onAnnouncement(_ context.Context, from identity.ID, message []byte) ([]byte, error) {
-	if len(message) > replog.MaxRecordBytes {
-		return nil, fmt.Errorf("a round of %d bytes is too long", len(message))
-	}
-	var a announcement
-	if err := json.Unmarshal(message, &a); err != nil {
-		return nil, err
-	}
-	res := &result{id: a.ID, time: time.Now(), asker: from, askerName: a.Asked, label: a.Label, status: a.Status, summary: a.Text}
-	for member, label := range a.Votes {
-		res.votes = append(res.votes, castVote{member, label})
-	}
-	gossipEvents{r.cluster, r.events}.publishRound(from, replog.ByPush, res)
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.addLocal(res)
-	return nil, nil
 }

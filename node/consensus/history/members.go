@@ -55,16 +55,12 @@ func (r *Recent) Members(view *team.View) []api.Member {
 	return list
 }
 
-func notesOn(view *team.View, m *team.Member) (notes note.List) {
-	isSelf := m == view.Members[0]
-	if !isSelf && m.SharesTask() {
-		notes = note.Warnings(team.UpdateNotes(view.Members[0].Profile, m.Profile)...)
-	}
-	notes = append(notes, wording.OnMember(view, m)...)
+func notesOn(view *team.View, m *team.Member) note.List {
+	notes := wording.OnMember(view, m)
 	if m.HasNamesake {
 		notes = append(notes, note.Warning("%s", m.NamesakeNote()))
 	}
-	if own, ok := view.Self.Model.(ml.External); ok && isSelf { // an external model adds its own status notes
+	if own, ok := view.Self.Model.(ml.External); ok && m == view.Self { // an external model adds its own status notes
 		notes = append(notes, note.Warnings(own.Notes()...)...)
 	}
 	return notes

@@ -33,7 +33,7 @@ type Recent struct {
 	events  *event.Stream
 
 	mu    sync.Mutex
-	local []*result                     // rounds outside the log, the oldest first: private, over the rate limit, or from old releases
+	local []*result                     // rounds outside the log, the oldest first: private, or over the rate limit
 	rows  []askedRow                    // the rows of this node's rounds, so that users can label them
 	took  map[identity.ID]time.Duration // how long each member's latest vote took
 }
@@ -61,12 +61,10 @@ type askedRow struct {
 	row   input.Rows
 }
 
-// NewRecent returns the history of a node, and subscribes it to the announcements of old releases.
+// NewRecent returns the history of a node.
 func NewRecent(c *cluster.Cluster, events *event.Stream) *Recent {
 	c.Records().Observe(gossipEvents{c, events})
-	r := &Recent{cluster: c, events: events, took: map[identity.ID]time.Duration{}}
-	c.Handle(topicAnnouncement, r.onAnnouncement)
-	return r
+	return &Recent{cluster: c, events: events, took: map[identity.ID]time.Duration{}}
 }
 
 // An ownRound is a round that this node has asked.
@@ -86,7 +84,7 @@ func (r *Recent) Record(asked *consensus.Round, answer *api.Consensus, status st
 	}
 	var unshared *result
 	if round.answer != nil && !round.Options.Unlisted {
-		if res := round.result(); round.isPrivate() || !r.spread(res, round) {
+		if res := round.result(); round.isPrivate() || !r.spread(res) {
 			unshared = res
 		}
 	}
@@ -98,7 +96,8 @@ func (r *Recent) Record(asked *consensus.Round, answer *api.Consensus, status st
 		}
 	}
 	if unshared != nil {
-		r.addLocal(unshared)
+		unshared.stamp = r.cluster.Records().Stamp()
+		r.local = appendBounded(r.local, unshared)
 	}
 	if round.answer == nil {
 		return
@@ -106,12 +105,6 @@ func (r *Recent) Record(asked *consensus.Round, answer *api.Consensus, status st
 	if row := round.Rows.WithoutPixels(); row.Size(0) <= maxRowBytes {
 		r.rows = appendBounded(r.rows, askedRow{round.ID, row})
 	}
-}
-
-// addLocal stores a round outside the replicated log. The caller must hold r.mu.
-func (r *Recent) addLocal(res *result) {
-	res.stamp = r.cluster.Records().Stamp()
-	r.local = appendBounded(r.local, res)
 }
 
 func appendBounded[T any](list []T, item T) []T {

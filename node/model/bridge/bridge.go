@@ -3,7 +3,7 @@
 //
 //	node                                  python/caucus/_server.py
 //	GET /card                        ──>
-//	                                 <──  the model card as JSON, with "bridge": 1, "row_wise" and "markers"
+//	                                 <──  the model card as JSON, with "bridge": 1 and "row_wise"
 //	POST /columns                    ──>
 //	  one column for each feature
 //	                                 <──  columns: error, trained, prediction, then a probability for each class
@@ -14,8 +14,8 @@
 // The node cancels a call by closing its connection. Python runs one call at a time, and skips those that are
 // cancelled.
 //
-// A card without "bridge": 1 is that of a package before 0.9.0, or of an image model, whose class order the node has to
-// find by trial. Package upstream serves those through POST /predict, as binaries before 0.9.0 do for all.
+// A card without "bridge": 1 is that of an image model, whose class order the node has to find by trial. Package upstream
+// serves it through POST /predict.
 package bridge
 
 import (
@@ -47,17 +47,15 @@ type Model struct {
 }
 
 var (
-	_ ml.External       = (*Model)(nil)
-	_ ml.Nameless       = (*Model)(nil)
-	_ ml.MarkerRestorer = (*Model)(nil)
+	_ ml.External = (*Model)(nil)
+	_ ml.Nameless = (*Model)(nil)
 )
 
 type card struct {
 	ml.Card
-	Bridge  int      `json:"bridge"`
-	RowWise bool     `json:"row_wise"`
-	Markers []string `json:"markers"`  // see upstream.RestoreMarkers
-	NotLent string   `json:"not_lent"` // why lend=True has failed to convert the model
+	Bridge  int    `json:"bridge"`
+	RowWise bool   `json:"row_wise"`
+	NotLent string `json:"not_lent"` // why lend=True has failed to convert the model
 }
 
 // Open reads the card of the model at address. It returns nil unless that is on loopback, and speaks this protocol. If
@@ -130,9 +128,6 @@ func (m *Model) Named(team ml.Card) ml.Model {
 	}
 	return &named
 }
-
-// RestoreMarkers changes rows from a node before 0.8.0; see upstream.RestoreMarkers.
-func (m *Model) RestoreMarkers(rows []ml.Row) { upstream.RestoreMarkers(m.card.Markers, rows) }
 
 // WhyNotLent implements lent.Converted.
 func (m *Model) WhyNotLent() error {

@@ -14,30 +14,10 @@ func (s *Server) IsCaucus() bool {
 	return f != nil && is[wire.Caucus](f)
 }
 
-// RestoreMarkers calls the function of that name if the server is a notebook.
-func (s *Server) RestoreMarkers(rows []ml.Row) {
-	if s.IsCaucus() {
-		RestoreMarkers(s.format.Load().Format.(wire.Caucus).Markers, rows)
-	}
-}
-
-// RestoreMarkers changes rows from a node before 0.8.0, which sends a category such as NA as a missing value. The value
-// becomes that category again, in each column that has a marker (see wire.Caucus).
-func RestoreMarkers(markers []string, rows []ml.Row) {
-	for j, marker := range markers {
-		for _, row := range rows {
-			if marker != "" && j < len(row) && row[j].IsUnknown() {
-				row[j] = row[j].WithOriginal(marker)
-			}
-		}
-	}
-}
-
 func findCard(ctx context.Context, base wire.Endpoint) (wire.Caucus, error) {
 	var card struct {
 		ml.Card
 		Classes []string // the label of each class index; sent by nodes, but not by notebooks
-		Markers []string // sent only by notebooks
 		Version string   // sent only by nodes
 	}
 	if base.Path != "" {
@@ -52,7 +32,7 @@ func findCard(ctx context.Context, base wire.Endpoint) (wire.Caucus, error) {
 	if !card.HasTarget() && !card.TakesFile() || len(card.Columns) == 0 {
 		return wire.Caucus{}, wire.Refuse("%s has no model card", base.Host)
 	}
-	return wire.Caucus{Card: card.Card, Markers: card.Markers, IsNotebook: card.Version == ""}, nil
+	return wire.Caucus{Card: card.Card, IsNotebook: card.Version == ""}, nil
 }
 
 // caucusReply returns how a node's or a notebook's vote on one row is read.

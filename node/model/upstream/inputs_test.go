@@ -181,27 +181,3 @@ func TestUnnamedColumnsOfAnyCountAreNamedByATeammate(t *testing.T) {
 		}
 	}
 }
-
-func TestAnOldNodesMissingValueBecomesANotebooksMarker(t *testing.T) {
-	var got atomic.Value
-	notebook := serve(t, func(w http.ResponseWriter, r *http.Request) {
-		if r.Method == http.MethodGet {
-			fmt.Fprint(w, `{"labels":["no","yes"],"markers":["NA",""],"columns":[
-				{"name":"region","text":true,"values":["EU","NA"]},{"name":"plan","text":true,"values":["basic","NA"]}]}`)
-			return
-		}
-		body, _ := io.ReadAll(r.Body)
-		got.Store(string(body))
-		fmt.Fprint(w, `{"predictions":["yes"]}`)
-	})
-	server := mustOpen(t, notebook.URL, Options{})
-	for isOld, want := range map[bool]string{false: `[[null,null]]`, true: `[["NA",null]]`} {
-		rows := []ml.Row{make(ml.Row, 2)}
-		if isOld {
-			server.RestoreMarkers(rows)
-		}
-		if _, err := server.Predict(t.Context(), rows); err != nil || !strings.Contains(fmt.Sprint(got.Load()), want) {
-			t.Errorf("the notebook gets %v, want %s: %v", got.Load(), want, err)
-		}
-	}
-}

@@ -6,10 +6,9 @@ import (
 )
 
 var (
-	_ ml.Detector       = (*Server)(nil)
-	_ ml.Nameless       = (*Server)(nil)
-	_ ml.SendReporter   = (*Server)(nil)
-	_ ml.MarkerRestorer = (*Server)(nil)
+	_ ml.Detector     = (*Server)(nil)
+	_ ml.Nameless     = (*Server)(nil)
+	_ ml.SendReporter = (*Server)(nil)
 )
 
 // Properties implements ml.Declarer. A notebook's model predicts for one request at a time, and any others would

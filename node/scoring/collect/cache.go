@@ -6,7 +6,6 @@ import (
 	"hash/crc32"
 	"hash/fnv"
 	"maps"
-	"slices"
 	"sync"
 	"time"
 
@@ -168,15 +167,18 @@ func (c *Cache) prune(v *team.View, q Query) {
 func (c *Cache) predictions(ctx context.Context, v *team.View, q Query, m *team.Member, rows []ml.Row, done []bool) map[uint64]ml.Prediction {
 	from := source{m.ID, q.Name, m.LentInUse != nil}
 	now := record{Model: Hash(m.Card.Card, v.Self.Names.List), Version: m.Version, Votes: map[uint64]ml.Prediction{}}
-	if m.TakesOriginals() { // votes that an earlier release has cached were cast without the original cells
-		now.Model++
-	}
 	if from.Copy {
 		now.Version = crc32.ChecksumIEEE(m.LentInUse.File)
 	}
 	c.mu.Lock()
 	old := c.records[from]
 	c.mu.Unlock()
+	if m.TakesOriginals() { // stored votes under the plain hash were cast without the original cells
+		if old.Model == now.Model && !m.CanVote() {
+			return old.Votes
+		}
+		now.Model++
+	}
 	switch {
 	case old.Model != now.Model:
 		old.Votes = nil
@@ -196,7 +198,7 @@ func (c *Cache) predictions(ctx context.Context, v *team.View, q Query, m *team.
 	if len(asked) == 0 || !m.CanVote() {
 		return old.Votes
 	}
-	predictions := c.fetch(ctx, v, q, m, rows, asked, len(old.Votes) > 0)
+	predictions := c.fetch(ctx, v, q, m, rows, asked)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	isPartial := len(predictions) < len(asked)
@@ -243,9 +245,7 @@ func quota(m *team.Member, missing, answered int) int {
 }
 
 // fetch returns m's predictions for the rows at the given indexes. After a failure, it has only the first ones, or none.
-// A node before 0.5.0 abstains on every row when its model server is down. So from such a node, a reply of only
-// abstentions is a failure, unless hasAnswered says that the node has voted before.
-func (c *Cache) fetch(ctx context.Context, v *team.View, q Query, m *team.Member, rows []ml.Row, indexes []int, hasAnswered bool) []ml.Prediction {
+func (c *Cache) fetch(ctx context.Context, v *team.View, q Query, m *team.Member, rows []ml.Row, indexes []int) []ml.Prediction {
 	if q.HeldOut != nil && m.HasOurFolds() {
 		ctx, cancel := context.WithTimeout(ctx, c.Limits.Timeout)
 		defer cancel()
@@ -256,10 +256,5 @@ func (c *Cache) fetch(ctx context.Context, v *team.View, q Query, m *team.Member
 		return table.Pick(all, indexes)
 	}
 	predictions, _ := Ask(ctx, v, m, table.Pick(rows, indexes), c.Limits) // their number shows a failure
-	mayBeDown := m.LentInUse == nil && m.Format < 5 && !hasAnswered
-	hasVote := slices.ContainsFunc(predictions, func(p ml.Prediction) bool { return p.Abstain == "" })
-	if mayBeDown && !hasVote {
-		return nil
-	}
 	return predictions
 }

@@ -34,7 +34,7 @@ type request struct {
 	Proof     []byte `json:"proof"` // proves that the caller has the table; the hash on its model card could just be copied
 	Positions []int  `json:"places"`
 	InOrder   bool   `json:"in_order,omitempty"` // only the target columns match: Proof covers that column, Positions are in file order
-	Version   uint32 `json:"version,omitempty"`  // the caller's Member.Version, since 0.7.0; see votesFor
+	Version   uint32 `json:"version"`            // the caller's Member.Version; see votesFor
 }
 
 // proof returns the HMAC by which asker proves that it has the same table as this node. It returns nil if the table's
@@ -134,10 +134,10 @@ func (h *Votes) votesFor(ctx context.Context, id identity.ID, version uint32) (*
 }
 
 // hasCardSince reports whether this node has m's card of the given version, or a later card that m published without
-// restarting in between. Version 0 accepts any card.
+// restarting in between.
 func hasCardSince(m *team.Member, version uint32) bool {
 	isBehind := int32(m.Version-version) < 0 || m.HasRestartedSince(version) // versions wrap around
-	return !m.CardPending && (version == 0 || m.Online && !isBehind)
+	return !m.CardPending && m.Online && !isBehind
 }
 
 // Of returns m's out-of-fold predictions for rows of this node's table. m must be this node, or have the same table. If a

@@ -46,7 +46,6 @@ type ExternalVotes struct {
 	Reported bool            `json:"reported"` // the model's owner supplied the votes; Caucus did not compute them
 	Facts    *ml.Facts       `json:"facts"`    // model diagnostics; set only if the recall of a rare label is below one half
 
-	// Added in release 0.7.0.
 	Checked bool   `json:"checked"` // the notebook has checked for leakage
 	Leak    string `json:"leak"`    // the leakage that it found; see team.LeakCheck
 

@@ -19,7 +19,7 @@ func NeedsSample(v *team.View, m *team.Member) bool {
 	if !m.CanVote() || m.ID == v.Self.ID || m.Lends || m.HasLentModel() {
 		return false
 	}
-	if m.Asks != "" || v.IsShutOut(m) {
+	if m.Asks != "" {
 		return false
 	}
 	if m.MaxRows > 0 { // as of a language model, whose requests cost money

@@ -25,7 +25,7 @@ type history struct {
 	OnBoard int       `json:"on_board"` // the number of the submission with the latest score
 	Tries   []api.Try `json:"tries"`    // in the order of their last use, so the current one is last
 
-	Others []history `json:"others,omitempty"` // the histories of earlier tasks, the latest first; since 0.10.0
+	Others []history `json:"others,omitempty"` // the histories of earlier tasks, the latest first
 }
 
 const maxOtherTasks = 10

@@ -67,11 +67,11 @@ func (c Config) submissionOf(card ml.Card) api.Try {
 	return submission
 }
 
-// owesScore reports whether m has a score that this node still needs. Releases before 0.7.0 give none.
+// owesScore reports whether m has a score that this node still needs.
 func (s *submissions) owesScore(m *team.Member) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	givesScores := m.ID == s.history.Keeper && m.Online && m.Profile != nil && m.KeepsTest && m.Format >= 7
+	givesScores := m.ID == s.history.Keeper && m.Online && m.Profile != nil && m.KeepsTest
 	if !givesScores || m.CardPending {
 		return false
 	}

@@ -9,9 +9,7 @@ import (
 // Caucus is the request format of another Caucus node, or of Python's caucus.share: GET /card describes the model, and POST
 // /predict takes {"instances":[[5.1,3.5]]}.
 type Caucus struct {
-	Card    ml.Card
-	Markers []string // for each column of a notebook: its category such as NA if it has no missing values, else ""
-
+	Card       ml.Card
 	IsNotebook bool
 }
 
