@@ -73,7 +73,11 @@ func predictFile(t *simulation.T, n *running, o api.Options) (output, messages s
 	if err := os.WriteFile(f.Data, []byte("sepal_length,sepal_width,petal_length,petal_width\n5.1,3.5,1.4,0.2\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	err = f.Predict(t.Context(), func() (*api.Client, error) { return clientOf(n), nil }, o)
+	connect := func() (*api.Client, api.Card, error) {
+		card, err := clientOf(n).Card(t.Context())
+		return clientOf(n), card, err
+	}
+	err = f.Predict(t.Context(), connect, o)
 	saved, _ := os.ReadFile(f.Save) // a failed run may leave no file
 	return string(saved), messages, err
 }

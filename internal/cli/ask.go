@@ -12,7 +12,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"caucus"
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
 	"caucus/internal/cli/flags"
@@ -24,7 +23,9 @@ type asker struct {
 	node string
 	json bool
 
-	hasNamedDefault bool // the user has been told which of several nodes is asked
+	hasNamedDefault bool        // the user has been told which of several nodes is asked
+	checked         *api.Client // set by client
+	card            api.Card    // of that node
 }
 
 func (a *asker) flags(cmd *cobra.Command) {
@@ -40,8 +41,24 @@ func asking(command func(*asker) *cobra.Command) *cobra.Command {
 	return cmd
 }
 
-// client returns a client of the node to ask, with its password if it runs on this machine.
+// client returns a client of the node to ask. The first call checks the node's version, and sets a.card.
 func (a *asker) client(ctx context.Context) (*api.Client, error) {
+	if a.checked != nil {
+		return a.checked, nil
+	}
+	c, err := a.locate(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if a.card, err = checkedCard(ctx, c); err != nil {
+		return nil, err
+	}
+	a.checked = c
+	return c, nil
+}
+
+// locate returns an unchecked client of the node to ask, with its password if it runs on this machine.
+func (a *asker) locate(ctx context.Context) (*api.Client, error) {
 	running, err := findRunning(ctx, a.node)
 	if err != nil {
 		return nil, err
@@ -145,27 +162,8 @@ func overrulingFlags(cmd *cobra.Command, o *api.Options) {
 		"Query the models of online members instead of matching their lent predictions by id, as for edited rows")
 }
 
-// checkOptions rejects options that an older node would silently ignore. It fetches only the node's card, and sends no row.
-func checkOptions(ctx context.Context, c *api.Client, o api.Options) error {
-	overrules := len(o.Weights) > 0 || o.Live
-	if !o.Here && o.For != api.ForMe && !overrules && o.Threshold.IsZero() {
-		return nil
-	}
-	card, err := c.Card(ctx)
-	if err != nil {
-		return err
-	}
-	const advice = "Update Caucus there, and restart the node"
-	switch {
-	case o.Here && caucus.CompareVersions(card.Version, "0.2.0") < 0: // release 0.1.0 may report its version as "(devel)"
-		return fmt.Errorf("the node %s is too old for --here: it would send your input to all members. %s", card.Name, advice)
-	case o.For == api.ForMe && caucus.CompareVersions(card.Version, "0.3.0") < 0:
-		return fmt.Errorf("the node %s is too old for --for me: it always predicts as with --for anyone. %s", card.Name, advice)
-	case overrules && caucus.CompareVersions(card.Version, "0.9.0") < 0:
-		return fmt.Errorf("the node %s is too old for --weights and --live: it would ignore them. %s", card.Name, advice)
-	case !o.Threshold.IsZero() && caucus.CompareVersions(card.Version, "0.10.0") < 0:
-		return fmt.Errorf("the node %s is too old for --threshold: it would ignore it. %s", card.Name, advice)
-	}
+// checkThreshold rejects a --threshold that does not fit the node's classes.
+func checkThreshold(o api.Options, card api.Card) error {
 	if _, err := o.Threshold.For(card.Classes); err != nil {
 		return usageError("--threshold: %v", err)
 	}

@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"log"
-	"net/http"
 	"os"
 	"os/signal"
 	"path/filepath"
@@ -30,7 +29,6 @@ import (
 	"caucus/internal/ballast"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
-	"caucus/node/api"
 )
 
 // thisHost is the machine and the terminal of this process.
@@ -90,9 +88,6 @@ func run(ctx context.Context, args []string) int {
 	}
 	if cmd == root && len(args) > 0 {
 		err = withCommand(args, err)
-	}
-	if p, ok := errors.AsType[*api.Problem](err); ok && (p.Status == http.StatusNotFound || p.Status == http.StatusMethodNotAllowed) {
-		err = fmt.Errorf("%w\nThe node may be too old for this command. Restart it with this version of Caucus", err)
 	}
 	code := 1
 	if e, ok := errors.AsType[*terminal.ExitError](err); ok {

@@ -71,10 +71,10 @@ With a model file or a packed team as MODEL, no running node is needed.`,
 			}
 			var reply api.Consensus
 			err = ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Consensus, error) {
-				if err := checkOptions(ctx, c, o); err != nil {
+				if err := checkThreshold(o, a.card); err != nil {
 					return api.Consensus{}, err
 				}
-				row, err := withImage(ctx, c, row, args)
+				row, err := a.withImage(ctx, row, args)
 				if err != nil {
 					return api.Consensus{}, err
 				}
@@ -129,13 +129,13 @@ func answerFile(ctx context.Context, f batch.File, a *asker, o api.Options) erro
 	case f.Like != "" && (f.Check || f.Sure):
 		return usageError("--like writes only the columns of the sample: leave out --check and --sure")
 	}
-	connect := func() (*api.Client, error) {
+	connect := func() (*api.Client, api.Card, error) {
 		c, err := a.client(ctx)
 		if err != nil {
-			return nil, err
+			return nil, api.Card{}, err
 		}
 		omitStartNotes(ctx, c, f.Data)
-		return c, checkOptions(ctx, c, o)
+		return c, a.card, checkThreshold(o, a.card)
 	}
 	return quorumError(f.Predict(ctx, connect, o), o)
 }
@@ -228,20 +228,16 @@ func predictCommand(a *asker) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			var card api.Card
 			var reply api.Prediction
 			err = ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Prediction, error) {
-				if stdoutIsTerminal() {
-					card, _ = c.Card(ctx) // ignore the error: the card only supplies the target's name
-				}
-				row, err := withImage(ctx, c, row, args)
+				row, err := a.withImage(ctx, row, args)
 				if err != nil {
 					return api.Prediction{}, err
 				}
 				reply, err = c.Predict(ctx, row)
 				return reply, err
 			}, func(p api.Prediction) {
-				showAnswer(card.Target, withInterval(p.Label, p.Interval))
+				showAnswer(a.card.Target, withInterval(p.Label, p.Interval))
 				if p.Abstain != "" {
 					say("%s abstains: %s", p.Name, p.Abstain)
 				}

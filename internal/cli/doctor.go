@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"os"
 
@@ -21,7 +22,9 @@ func doctorCommand(a *asker) *cobra.Command {
 			if err == nil {
 				findings, err = c.Doctor(cmd.Context())
 			}
-			if err != nil {
+			if old, ok := errors.AsType[oldNodeError](err); ok {
+				findings = []api.Finding{{What: old.problem, Do: old.advice}}
+			} else if err != nil {
 				findings = []api.Finding{{What: err.Error()}}
 			}
 			if a.json {

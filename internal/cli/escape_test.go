@@ -36,7 +36,7 @@ func startNode(t *testing.T, name string, table *dataset.Dataset, join ...identi
 	model := must(train.New(t.Context(), table, train.Options{Kind: "tree"}))
 	n := must(node.Start(t.Context(), node.Config{
 		Name: name, Model: model, Table: table, Groups: centroids.FromDataset(table, 0, model.Card()), Join: join,
-		Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler),
+		Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler), Version: version(),
 	}))
 	t.Cleanup(func() { n.Close() })
 	if err := <-n.Joined(); err != nil {

@@ -59,7 +59,8 @@ On its own training rows, a model is scored by its out-of-fold predictions.`,
 			if e.save != "" && !slices.Contains([]string{".html", ".htm", ".csv"}, strings.ToLower(filepath.Ext(e.save))) {
 				return usageError("--save %s: the report is HTML, or CSV for a hidden test's leaderboard. Name a file such as report.html", e.save)
 			}
-			return ask(cmd, a, e.request, e.show)
+			request := func(ctx context.Context, c *api.Client) (api.Evaluation, error) { return e.request(ctx, c, a.card) }
+			return ask(cmd, a, request, e.show)
 		},
 	}
 	e.data.flags(cmd)
@@ -71,14 +72,14 @@ On its own training rows, a model is scored by its out-of-fold predictions.`,
 }
 
 // request asks the node for the models' scores, and writes the report file if --save is given.
-func (e *evaluateOptions) request(ctx context.Context, c *api.Client) (reply api.Evaluation, err error) {
+func (e *evaluateOptions) request(ctx context.Context, c *api.Client, card api.Card) (reply api.Evaluation, err error) {
 	e.url = c.URL
-	if err := checkOptions(ctx, c, e.options); err != nil {
+	if err := checkThreshold(e.options, card); err != nil {
 		return reply, err
 	}
 	var table api.TestTable
 	if e.data.file != "" {
-		if table, err = e.data.table(ctx, c); err != nil {
+		if table, err = e.data.table(ctx, c, card); err != nil {
 			return reply, err
 		}
 	}

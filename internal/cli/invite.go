@@ -53,8 +53,7 @@ func inviteCommand(a *asker) *cobra.Command {
 	return cmd
 }
 
-// showOmittedDrops names the dropped columns that the table lacks. The invitation omits them, since a release before
-// 0.10.0 would refuse it for the same table.
+// showOmittedDrops names the dropped columns that the table lacks, which the invitation omits.
 func showOmittedDrops(ctx context.Context, a *asker) {
 	c, err := a.client(ctx)
 	if err != nil {
@@ -67,7 +66,7 @@ func showOmittedDrops(ctx context.Context, a *asker) {
 }
 
 func printPassword(ctx context.Context, a *asker, asLink bool) error {
-	c, err := a.client(ctx)
+	c, err := a.locate(ctx) // the node is not asked
 	switch {
 	case err != nil:
 		return err

@@ -29,11 +29,7 @@ func (a *labelledFile) flags(cmd *cobra.Command) {
 }
 
 // table reads the file, and matches its columns to those of the node's model.
-func (a *labelledFile) table(ctx context.Context, c *api.Client) (test api.TestTable, err error) {
-	card, err := c.Card(ctx)
-	if err != nil {
-		return test, err
-	}
+func (a *labelledFile) table(ctx context.Context, c *api.Client, card api.Card) (api.TestTable, error) {
 	test, notes, err := batch.Test{Path: a.file, Column: a.column, Sheet: a.sheet, Persisted: a.persisted}.Read(ctx, c, card)
 	omitStartNotes(ctx, c, a.file)
 	showNotes(notes)
@@ -76,9 +72,9 @@ weight, but never raise it.`,
 			}
 			return addLabels(cmd, a, func(ctx context.Context, c *api.Client) (api.Labels, error) {
 				if data.file != "" {
-					return data.add(ctx, c)
+					return data.add(ctx, c, a.card)
 				}
-				return addRow(ctx, c, args, answer)
+				return a.addRow(ctx, c, args, answer)
 			})
 		},
 	}
@@ -91,8 +87,8 @@ weight, but never raise it.`,
 }
 
 // add sends the file's rows to the node as labelled rows.
-func (a *labelledFile) add(ctx context.Context, c *api.Client) (api.Labels, error) {
-	table, err := a.table(ctx, c)
+func (a *labelledFile) add(ctx context.Context, c *api.Client, card api.Card) (api.Labels, error) {
+	table, err := a.table(ctx, c, card)
 	if err != nil {
 		return api.Labels{}, err
 	}
@@ -100,10 +96,10 @@ func (a *labelledFile) add(ctx context.Context, c *api.Client) (api.Labels, erro
 }
 
 // addRow labels the row that the user has typed.
-func addRow(ctx context.Context, c *api.Client, args []string, answer string) (api.Labels, error) {
+func (a *asker) addRow(ctx context.Context, c *api.Client, args []string, answer string) (api.Labels, error) {
 	row, err := readRow(args)
 	if err == nil {
-		row, err = withImage(ctx, c, row, args)
+		row, err = a.withImage(ctx, row, args)
 	}
 	if err != nil {
 		return api.Labels{}, err

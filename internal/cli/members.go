@@ -155,7 +155,7 @@ func healthcheckCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return c.Ready(cmd.Context())
+			return checkHealth(cmd.Context(), c)
 		},
 	}
 	cmd.Flags().StringVar(&a.node, "node", "", "`URL` of the node (default: the one started last on this machine)")

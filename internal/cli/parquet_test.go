@@ -29,32 +29,37 @@ func putParts(t *testing.T, first, rowsEach int) {
 	}
 }
 
-// failSecond returns a node that fails on its second request.
-func failSecond(requests *atomic.Int32) func(api.Table) any {
+// failAtLastRow returns a node that fails once, on the third and last request for putParts(t, 0, 5300).
+func failAtLastRow(requests *atomic.Int32) func(api.Table) any {
+	var hasFailed atomic.Bool
 	return func(q api.Table) any {
-		if requests.Add(1) == 2 {
+		requests.Add(1)
+		if strings.Contains(q.CSV, "\n10599.5\n") && !hasFailed.Swap(true) {
 			return nil
 		}
 		return sayYes(q)
 	}
 }
 
+// resumedRequests counts the three requests of a failed run, one that rechecks the saved rows, and one for the rest.
+const resumedRequests = 5
+
 func TestParquetOutputResumes(t *testing.T) {
 	const command = "consensus parts --save out.parquet"
 	var requests atomic.Int32
-	caucus := playNode(t, "", failSecond(&requests))
-	putParts(t, 0, 2800)
+	caucus := playNode(t, failAtLastRow(&requests))
+	putParts(t, 0, 5300)
 	caucus(1, command)
 	caucus(1, command) // it needs --resume
-	putParts(t, 1, 2800)
+	putParts(t, 1, 5300)
 	if out := caucus(1, command+" --resume"); !strings.Contains(out, "at row 1: restore the input") {
 		t.Error(out)
 	}
-	putParts(t, 0, 2800)
+	putParts(t, 0, 5300)
 	caucus(0, command+" --resume")
 	caucus(0, command+" --resume")
 	caucus(1, command)
-	putParts(t, 1, 2800)
+	putParts(t, 1, 5300)
 	caucus(1, command+" --resume")
 
 	type scored struct {
@@ -67,7 +72,7 @@ func TestParquetOutputResumes(t *testing.T) {
 			t.Fatalf("row %d is %v", i, row)
 		}
 	}
-	if files := must(filepath.Glob("out*")); len(rows) != 5600 || requests.Load() != 3 || len(files) != 1 {
+	if files := must(filepath.Glob("out*")); len(rows) != 10600 || requests.Load() != resumedRequests || len(files) != 1 {
 		t.Errorf("%d rows from %d requests, and the files %v", len(rows), requests.Load(), files)
 	}
 }
@@ -75,7 +80,7 @@ func TestParquetOutputResumes(t *testing.T) {
 func TestResumeOfRelease090OutputForPartitionedParquet(t *testing.T) {
 	const header, votes = "x,probability_no,probability_yes,prediction,agreement,ana\n", ",0.25,0.75,yes,1,yes\n"
 	const whole = header + "0.5" + votes + "1.5" + votes
-	caucus := playNode(t, "", sayYes)
+	caucus := playNode(t, sayYes)
 	putParts(t, 0, 1)
 
 	putFile(t, "csv.parquet", header+"0.5"+votes)
@@ -91,15 +96,15 @@ func TestResumeOfRelease090OutputForPartitionedParquet(t *testing.T) {
 func TestASubmissionWithoutIDsResumesOnlyInAKnownOrder(t *testing.T) {
 	const command, old = "consensus parts --like sample.csv --save out.csv --resume", "id,sold\n1,no\n"
 	var requests atomic.Int32
-	caucus := playNode(t, "", failSecond(&requests))
-	putParts(t, 0, 2800)
+	caucus := playNode(t, failAtLastRow(&requests))
+	putParts(t, 0, 5300)
 	putFile(t, "sample.csv", old+"2,no\n")
 	putFile(t, "out.csv", old)
 	caucus(1, command)
 	wantFile(t, "out.csv.old", old)
 	caucus(0, command)
 	rows := strings.Count(string(must(os.ReadFile("out.csv"))), "yes")
-	if files := must(filepath.Glob("out*")); rows != 5600 || requests.Load() != 3 || len(files) != 2 {
+	if files := must(filepath.Glob("out*")); rows != 10600 || requests.Load() != resumedRequests || len(files) != 2 {
 		t.Errorf("%d rows from %d requests, and the files %v", rows, requests.Load(), files)
 	}
 }
@@ -107,7 +112,7 @@ func TestASubmissionWithoutIDsResumesOnlyInAKnownOrder(t *testing.T) {
 func TestSavingIntoPartitionedInputFolderWarns(t *testing.T) {
 	for save, spoils := range map[string]bool{"parts/out.parquet": true, "parts/_out.parquet": false, "parts.csv": false} {
 		t.Run(save, func(t *testing.T) {
-			caucus := playNode(t, "", sayYes)
+			caucus := playNode(t, sayYes)
 			putParts(t, 0, 1)
 			if out := caucus(0, "consensus parts/ --save "+save); strings.Contains(out, "Move the output") != spoils {
 				t.Error(out)

@@ -69,9 +69,12 @@ flags of "caucus serve". Given a .caucus file, report what the file contains.`,
 }
 
 func (a *asker) privacyReport(ctx context.Context) (api.Sheet, error) {
-	c, err := a.client(ctx)
+	c, err := a.locate(ctx)
 	if err != nil {
 		return api.Sheet{}, fmt.Errorf("%w. To see what would leave, pass your table: caucus privacy lab.csv", err)
+	}
+	if _, err := checkedCard(ctx, c); err != nil {
+		return api.Sheet{}, err
 	}
 	return c.Privacy(ctx)
 }

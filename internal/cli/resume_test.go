@@ -41,7 +41,7 @@ func TestResumeKeepsEdits(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			const command = "consensus new.csv --save out.csv --resume"
-			caucus := playNode(t, "", sayYesToQuotedCells)
+			caucus := playNode(t, sayYesToQuotedCells)
 			putFile(t, "new.csv", "id,x\n1,a\n2,b\n3,\"c\nd\"\n")
 			putFile(t, "out.csv", c.old)
 			if c.refusal == "" {
@@ -67,7 +67,7 @@ func sayYesToQuotedCells(q api.Table) any {
 
 func TestResumeKeepsAFinishedSubmission(t *testing.T) {
 	const edited = "id,sold\n7,yes\n8,no\n"
-	caucus := playNode(t, "", sayYes)
+	caucus := playNode(t, sayYes)
 	putFile(t, "new.csv", "id,x\n7,1\n8,2\n")
 	putFile(t, "sample.csv", "id,sold\n7,no\n8,no\n")
 	putFile(t, "out.csv", edited)
@@ -87,7 +87,7 @@ func TestResumeRecomputesWhat070ReadFromParquet(t *testing.T) {
 	dir := must(filepath.Abs("testdata/resume-0.7.0"))
 	for _, name := range []string{"zone", "index"} {
 		t.Run(name, func(t *testing.T) {
-			caucus := playNode(t, "", sayYes)
+			caucus := playNode(t, sayYes)
 			old := string(must(os.ReadFile(filepath.Join(dir, name+".csv"))))
 			putFile(t, "new.parquet", string(must(os.ReadFile(filepath.Join(dir, name+".parquet")))))
 			putFile(t, "out.csv", strings.Replace(old, "\n", "\n9", 1))
@@ -110,21 +110,22 @@ func TestResumeRecomputesWhat070ReadFromParquet(t *testing.T) {
 func TestResumeNotesThatSavedRowsWouldChange(t *testing.T) {
 	const header, like = "id,x,probability_no,probability_yes,prediction,agreement,ana\n", " --like sample.csv"
 	for name, c := range map[string]struct {
-		version, flags, old string
-		requests            int32
-		hasNote             bool
+		flags, old string
+		requests   int32
+		hasNote    bool
+		isExternal bool
 	}{
-		"only another spelling":      {"0.10.0", "", header + "7,a,.250,0.75,YES,1,yes\n", 2, false},
-		"another threshold":          {"0.10.0", "", header + "7,a,0.25,0.75,no,0,yes\n", 2, true},
-		"other probabilities":        {"0.10.0", "", header + "7,a,0.4,0.6,yes,1,yes\n", 2, true},
-		"the same submission":        {"0.10.0", like, "id,sold\n7,yes\n", 2, false},
-		"another submission":         {"0.10.0", like, "id,sold\n7,no\n", 2, true},
-		"a finished file":            {"0.10.0", like, "id,sold\n7,no\n8,no\n", 0, false},
-		"a team that may be metered": {"0.7.0", like, "id,sold\n7,no\n", 1, false},
+		"only another spelling":      {"", header + "7,a,.250,0.75,YES,1,yes\n", 2, false, false},
+		"another threshold":          {"", header + "7,a,0.25,0.75,no,0,yes\n", 2, true, false},
+		"other probabilities":        {"", header + "7,a,0.4,0.6,yes,1,yes\n", 2, true, false},
+		"the same submission":        {like, "id,sold\n7,yes\n", 2, false, false},
+		"another submission":         {like, "id,sold\n7,no\n", 2, true, false},
+		"a finished file":            {like, "id,sold\n7,no\n8,no\n", 0, false, false},
+		"a team that may be metered": {like, "id,sold\n7,no\n", 1, false, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var requests atomic.Int32
-			caucus := playNode(t, c.version, func(q api.Table) any {
+			caucus := playNodeWith(t, api.Card{External: c.isExternal}, func(q api.Table) any {
 				requests.Add(1)
 				return sayYes(q)
 			})

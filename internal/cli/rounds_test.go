@@ -21,7 +21,9 @@ func TestFollowPrintsEachRoundOnce(t *testing.T) {
 	for _, flag := range []string{"--json=false", "--json"} {
 		replies, polls := [][]api.Round{{c, a}, {c, b, a}}, new(atomic.Int32)
 		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if i := int(polls.Add(1)) - 1; i < len(replies) {
+			if r.URL.Path == "/card" {
+				json.NewEncoder(w).Encode(api.Card{Version: minNodeVersion})
+			} else if i := int(polls.Add(1)) - 1; i < len(replies) {
 				json.NewEncoder(w).Encode(replies[i])
 			} else {
 				http.Error(w, "the node has stopped", http.StatusServiceUnavailable)

@@ -46,13 +46,12 @@ func (a *asker) namesInput(ctx context.Context, arg string, saves bool) bool {
 	if !looksLikePath {
 		return false
 	}
-	c, err := a.client(ctx)
-	if err != nil {
+	if _, err := a.client(ctx); err != nil {
 		return false // predicting the row reports it
 	}
-	card, err := c.Card(ctx)
+	card := a.card
 	switch {
-	case err != nil, card.IsImageModel():
+	case card.IsImageModel():
 		return false
 	case isNamed: // sales/year=2024, but not km/h=50
 		return ml.FindName(ml.Names(slices.Concat(card.Columns, card.Others)), name) < 0 && state.Exists(filepath.Dir(name))
@@ -97,7 +96,7 @@ func (a *asker) readRow(ctx context.Context, args []string) (api.Features, error
 	if len(args) > 0 {
 		return readRow(args)
 	}
-	if c, err := a.client(ctx); err == nil {
+	if c, err := a.locate(ctx); err == nil {
 		ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 		defer cancel()
 		if card, err := c.Card(ctx); err == nil && len(card.Columns) > 0 {
@@ -110,12 +109,12 @@ func (a *asker) readRow(ctx context.Context, args []string) (api.Features, error
 }
 
 // withImage returns the row that was typed, or the image that it names if the team predicts from images.
-func withImage(ctx context.Context, c *api.Client, row api.Features, args []string) (api.Features, error) {
+func (a *asker) withImage(ctx context.Context, row api.Features, args []string) (api.Features, error) {
 	if len(args) != 1 || !images.HasExtension(args[0]) && !state.Exists(args[0]) {
 		return row, nil
 	}
-	card, err := c.Card(ctx)
-	switch {
+	c, err := a.client(ctx)
+	switch card := a.card; {
 	case err != nil:
 		return row, err
 	case !card.IsImageModel() && len(card.Columns) > 1 && state.Exists(args[0]) && images.HasExtension(args[0]):

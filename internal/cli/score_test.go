@@ -21,13 +21,21 @@ import (
 	"caucus/node/api"
 )
 
-// playNode answers with what the test says, and is a node of some version. It returns a function that runs a
-// command against it in an empty folder, and returns all that was printed.
-func playNode(t *testing.T, version string, answer func(api.Table) any) func(code int, command string) string {
+// playNode answers with what the test says. It returns a function that runs a command against it in an empty folder,
+// and returns all that was printed.
+func playNode(t *testing.T, answer func(api.Table) any) func(code int, command string) string {
+	return playNodeWith(t, api.Card{}, answer)
+}
+
+// playNodeWith is playNode for a node whose card has more than a name, a version and classes.
+func playNodeWith(t *testing.T, card api.Card, answer func(api.Table) any) func(code int, command string) string {
+	card.Name = "ana"
+	card.Version = minNodeVersion
+	card.Classes = []string{"no", "yes"}
 	t.Chdir(t.TempDir())
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		var reply any = api.Card{Name: "ana", Version: version, Classes: []string{"no", "yes"}}
+		var reply any = card
 		if r.URL.Path != "/card" {
 			var q api.Table
 			json.NewDecoder(r.Body).Decode(&q)
@@ -44,7 +52,7 @@ func playNode(t *testing.T, version string, answer func(api.Table) any) func(cod
 		cmd.Env = append(os.Environ(), "GORACE=atexit_sleep_ms=0")
 		out, err := cmd.CombinedOutput()
 		if cmd.ProcessState.ExitCode() != code {
-			t.Fatalf("%s at %s: %v, want exit code %d\n%s", command, version, err, code, out)
+			t.Fatalf("%s: %v, want exit code %d\n%s", command, err, code, out)
 		}
 		return string(out)
 	}
@@ -72,34 +80,13 @@ func sayYes(q api.Table) any {
 	}
 }
 
-func TestNodesThatAreTooOld(t *testing.T) {
-	for _, c := range []struct {
-		version, command string
-		code             int
-	}{
-		{"(devel)", "consensus 1 --here", 1},
-		{"v0.1.0", "consensus new.csv --here", 1},
-		{"0.2.0+g1a2b3c4", "consensus 1 --here --for anyone", 0},
-		{"0.2.0", "consensus 1 --for me", 1},
-		{"0.2.0", "evaluate new.csv --for me", 1},
-		{"0.10.0", "consensus new.csv --here --for me", 0},
-	} {
-		var sent atomic.Bool
-		caucus := playNode(t, c.version, func(q api.Table) any { sent.Store(true); return sayYes(q) })
-		putFile(t, "new.csv", "id,x\n1,2\n")
-		if out := caucus(c.code, c.command); sent.Load() == strings.Contains(out, "too old") {
-			t.Errorf("%+v: rows were sent: %v\n%s", c, sent.Load(), out)
-		}
-	}
-}
-
 func TestCheckFlagSavesLowConfidenceRows(t *testing.T) {
 	const header, all, four, three = "x,prediction,agreement,a,b,c,d,e\n", "1,y,0.98,y,y,y,y,n\n", "2,y,0.8,y,y,y,y,n\n", "3,y,0.6,y,y,y,n,n\n"
 	for want, doubts := range map[string][]api.Doubt{
 		three + four: nil, // an older node
 		four + all:   {{Row: 0, Sure: 0.9}, {Row: 1, Sure: 0.5}},
 	} {
-		caucus := playNode(t, "", func(api.Table) any {
+		caucus := playNode(t, func(api.Table) any {
 			return api.ScoredTable{Header: header, Rows: all + four + three, Members: strings.Split("abcde", ""), Doubts: doubts, Differ: 2}
 		})
 		putFile(t, "new.csv", "x\n1\n2\n3\n")
@@ -111,7 +98,7 @@ func TestCheckFlagSavesLowConfidenceRows(t *testing.T) {
 }
 
 func TestMembersThatMissAsManyRowsShareALine(t *testing.T) {
-	caucus := playNode(t, "", func(api.Table) any {
+	caucus := playNode(t, func(api.Table) any {
 		const rows = "1,y,1,y,y,y,\n2,y,1,y,,,\n"
 		return api.ScoredTable{Header: "x,prediction,agreement,a,b,c,d\n", Rows: rows, Members: strings.Split("abcd", "")}
 	})
@@ -123,7 +110,7 @@ func TestMembersThatMissAsManyRowsShareALine(t *testing.T) {
 }
 
 func TestAllZeroSampleSubmissionHonoursProbabilitiesFlag(t *testing.T) {
-	caucus := playNode(t, "", sayYes)
+	caucus := playNode(t, sayYes)
 	putFile(t, "new.csv", "id,x\n7,1\n")
 	for _, c := range []struct{ second, flag, want string }{
 		{"0", "", "1"},
@@ -140,14 +127,15 @@ func TestAllZeroSampleSubmissionHonoursProbabilitiesFlag(t *testing.T) {
 func TestResumeWithSampleSubmission(t *testing.T) {
 	var broken atomic.Bool
 	var asked atomic.Int64
-	caucus := playNode(t, "", func(q api.Table) any {
-		if asked.Add(int64(strings.Count(q.CSV, "\n")-1)) > 5000 && broken.Swap(false) || q.For != api.ForAnyone {
+	caucus := playNode(t, func(q api.Table) any {
+		asked.Add(int64(strings.Count(q.CSV, "\n") - 1))
+		if strings.Contains(q.CSV, "\n10509,") && broken.Swap(false) || q.For != api.ForAnyone {
 			return nil
 		}
 		return sayYes(q)
 	})
 	var rows strings.Builder
-	for i := range 5510 {
+	for i := range 10510 {
 		fmt.Fprintf(&rows, "%d,1\n", i)
 	}
 	putFile(t, "new.csv", "\ufeffid,x\n"+rows.String())
@@ -156,13 +144,13 @@ func TestResumeWithSampleSubmission(t *testing.T) {
 	for _, save := range []string{"out.csv", "out.xlsx"} {
 		command := "consensus --like sample.csv --save " + save
 		broken.Store(true)
-		if out := caucus(1, command+" new.csv"); !strings.Contains(out, "5,000 rows. To continue") {
+		if out := caucus(1, command+" new.csv"); !strings.Contains(out, "10,000 rows. To continue") {
 			t.Error(out)
 		}
 		caucus(1, command+" other.csv --resume")
 		asked.Store(0)
-		if caucus(0, command+" new.csv --resume"); asked.Swap(0) != 510 || !state.Exists(save) || state.Exists(save+".part") {
-			t.Errorf("%s was not finished by asking only the rest", save)
+		if caucus(0, command+" new.csv --resume"); asked.Swap(0) != 5000+510 || !state.Exists(save) || state.Exists(save+".part") {
+			t.Errorf("%s was not finished by rechecking the first rows, and asking the rest", save)
 		}
 	}
 	want := "\ufeffid,sold\n" + strings.ReplaceAll(rows.String(), ",1\n", ",YES\n")
@@ -180,7 +168,7 @@ func TestResumeWithSampleSubmission(t *testing.T) {
 // All votes agree, so only the node knows which rows are to check.
 func TestResumeKeepsLowConfidenceRows(t *testing.T) {
 	var broken atomic.Bool
-	caucus := playNode(t, "", func(q api.Table) any {
+	caucus := playNode(t, func(q api.Table) any {
 		if strings.Contains(q.CSV, "\n5009,") && broken.Swap(false) {
 			return nil
 		}
@@ -216,7 +204,7 @@ func TestResumeKeepsLowConfidenceRows(t *testing.T) {
 }
 
 func TestWorkbook(t *testing.T) {
-	caucus := playNode(t, "", sayYes)
+	caucus := playNode(t, sayYes)
 	putFile(t, "new.csv", "zip,id,note,code,price,age\n12345,1234567890123456789,=1+1,12E3,2.50,3\n00700,2,b,1,14.5,\n")
 	caucus(0, "consensus new.csv --save out.xlsx")
 	book := must(excelize.OpenFile("out.xlsx"))
@@ -235,7 +223,7 @@ func TestWorkbook(t *testing.T) {
 }
 
 func TestCellsOfAWorkbook(t *testing.T) {
-	caucus := playNode(t, "", sayYes)
+	caucus := playNode(t, sayYes)
 	cases := []struct{ cell, shown, stored string }{ // text has no stored number
 		{"2024-03-01", "2024-03-01", "45352"},
 		{"2024-03-01 12:00:00", "2024-03-01 12:00:00", "45352.5"},
@@ -294,7 +282,7 @@ func TestPersonalisedAndGeneralPredictionsAreShown(t *testing.T) {
 			Joint: api.Score{Name: "together", Counted: 2, Accuracy: 1, Low: 0.34, High: 1}, Anyone: &api.Score{Counted: 2, Accuracy: 0.5, Low: 0.09, High: 0.91},
 		}},
 	} {
-		caucus := playNode(t, "", func(api.Table) any { return c.reply })
+		caucus := playNode(t, func(api.Table) any { return c.reply })
 		putFile(t, "new.csv", "x,y\n1,2\n")
 		if got := strings.Join(strings.Fields(caucus(0, c.command)), " "); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.command, got, c.want)
@@ -318,13 +306,13 @@ func TestALongReasonDoesNotWidenTheVoteTable(t *testing.T) {
   di         svm     (abstained)
   ensemble           yes           85%
 Each of bo, di: abstained (` + reason + ")\ncy: voted without age\n"
-	if got := playNode(t, "", func(api.Table) any { return reply })(0, "consensus 1"); !strings.HasSuffix(got, want) {
+	if got := playNode(t, func(api.Table) any { return reply })(0, "consensus 1"); !strings.HasSuffix(got, want) {
 		t.Errorf("got %s", got)
 	}
 }
 
 func TestPartitionedParquetFolderIsOneTable(t *testing.T) {
-	caucus := playNode(t, "", sayYes)
+	caucus := playNode(t, sayYes)
 	type row struct {
 		X   int
 		Ill string

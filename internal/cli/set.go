@@ -2,7 +2,6 @@ package cli
 
 import (
 	"bufio"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -55,7 +54,7 @@ Without flags, print the current settings and where each comes from.`,
 func set(ctx context.Context, c *api.Client, before api.Setup, typed settings.Settings) (api.Setup, error) {
 	switch {
 	case before.Values == nil:
-		return before, errors.New(cmp.Or(before.Fixed, "the node is too old for this command. Restart it with this version of Caucus"))
+		return before, errors.New(before.Fixed)
 	case typed.IsEmpty():
 		return before, nil
 	}

@@ -2,7 +2,9 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -48,8 +50,8 @@ func stop(ctx context.Context, name string, only bool) error {
 	if err != nil {
 		return err
 	}
-	if chosen.Folder == "" {
-		return fmt.Errorf("%s runs a release before 0.9.0. Press Ctrl-C in its terminal", chosen.Name)
+	if chosen.Folder == "" { // such a node has no route to stop it, and nothing would show that it has stopped
+		return fmt.Errorf("%s runs a version of Caucus that this command cannot stop. Press Ctrl-C in its terminal", chosen.Name)
 	}
 	stopsDemo := chosen.IsDemo && !only
 	if err := requestStop(ctx, chosen, chosen.IsDemo && only); err != nil {
@@ -79,7 +81,11 @@ func requestStop(ctx context.Context, r api.Running, only bool) error {
 		say(`Waiting for %s (process %d) to respond. If Ctrl-Z has suspended it, run "fg" in its terminal.`, r.Name, r.PID)
 	})
 	defer hint.Stop()
-	return api.NewClient(r.URL, r.Password).Stop(ctx, only)
+	err := api.NewClient(r.URL, r.Password).Stop(ctx, only)
+	if p, ok := errors.AsType[*api.Problem](err); ok && only && p.Status == http.StatusNotFound {
+		return fmt.Errorf("%s runs a version of Caucus without --only, so nothing has stopped. To stop the whole demo, leave it out", r.Name)
+	}
+	return err
 }
 
 // chooseRunning returns the one node with this name or address.

@@ -1,6 +1,7 @@
 """Runs the program caucus as a child, which ends with this Python (see internal/agent/child.go)."""
 
 import contextlib
+import functools
 import itertools
 import json
 import os
@@ -13,12 +14,14 @@ from collections.abc import Iterable
 from typing import Any
 
 from ._advice import in_python
+from ._version import check_binary
 
 
 class Child:
     """A running "caucus serve"."""
 
     def __init__(self, flags: list[str], environment: dict[str, str] | None = None) -> None:
+        _check_version(program())  # before a node joins its team, or gets the training rows
         self.writing = threading.Lock()
         self.log = tempfile.TemporaryFile("w+", encoding="utf-8")
         self.process: Any = subprocess.Popen(
@@ -69,6 +72,14 @@ def program() -> str:
     if not found:
         raise RuntimeError("the caucus binary is missing: install the wheel for your platform, or set CAUCUS_BIN")
     return found
+
+
+@functools.cache
+def _check_version(path: str) -> None:
+    no_window = getattr(subprocess, "CREATE_NO_WINDOW", 0)
+    done = subprocess.run([path, "version"], stdin=subprocess.DEVNULL, capture_output=True, creationflags=no_window)
+    words = done.stdout.decode(errors="replace").split()  # caucus 0.12.0 go1.26.0 linux/amd64
+    check_binary(path, words[1] if len(words) > 1 else "")
 
 
 def sentence(log: str) -> str:

@@ -7,7 +7,6 @@ from typing import Any
 from ._advice import warn_about, warn_once
 from ._inputs import InputTable
 from ._node import Node
-from ._overrule import version_of
 from ._progress import Progress
 
 Explanation = dict[str, Any] | None  # that field of a reply
@@ -15,8 +14,6 @@ Explanation = dict[str, Any] | None  # that field of a reply
 
 def explain_rows(node: Node, card: dict[str, Any], table: InputTable, options: dict[str, Any]) -> Iterator[Explanation]:
     """Yield the explanation of each row."""
-    if version_of(card) < (0, 10):
-        raise RuntimeError(f"the node {card['name']} is too old for explain. Update Caucus there")
     if any(column.get("picture") for column in card["columns"]):
         raise ValueError("explain needs tabular data, and this team classifies images")
     for reply, _ in table.ask(node, {"unlisted": True, **options}):  # only a batch is checked for absent columns

@@ -19,6 +19,7 @@ from ._overrule import checked_threshold
 from ._scoreboard import Scoreboard, question_of
 from ._secrets import Secret, is_pickling_for_worker, look_up, withhold
 from ._settings import keywords_of, request_of
+from ._version import check_node
 
 LOCAL = ("http://localhost:", "http://127.0.0.1:")  # no proxy can reach these
 # Uses no proxy. It is built once, since each new opener loads all TLS root certificates.
@@ -49,6 +50,7 @@ class Node(contextlib.AbstractContextManager):
         url = url.partition("#")[0]  # messages and pickles show the URL
         self.url, self.password, self.name, self.labels = url.rstrip("/"), password, name, labels
         self._fingerprint = ""  # set from unpickling until the node has accepted a password
+        self._has_checked_version = False
         self._child, self._server, self._folder, self._unnamed = child, server, name, False
         self._inputs: list[str] = []
         self._not_lent = ""
@@ -58,7 +60,8 @@ class Node(contextlib.AbstractContextManager):
     def _state(self) -> dict[str, Any]:
         """Return what a copy needs to ask the same node. It cannot close it."""
         of_original = "_child", "_server", "_folds", "_folder", "_unnamed", "_inputs", "_not_lent"
-        return {name: value for name, value in vars(self).items() if name not in of_original}
+        omitted = *of_original, "_has_checked_version"  # another node may run when a pickle is loaded
+        return {name: value for name, value in vars(self).items() if name not in omitted}
 
     def __getstate__(self) -> dict[str, Any]:
         if is_pickling_for_worker():
@@ -112,8 +115,7 @@ class Node(contextlib.AbstractContextManager):
     @property
     def worth(self) -> dict[str, Any]:
         """A dict that compares the ensemble with this node's model, on this node's rows. "text" sums it up."""
-        too_old = {"state": "not measured", "text": "This node is too old to evaluate its team: update Caucus there."}
-        worth = self.ask("/weights").get("worth", too_old)
+        worth = self.ask("/weights")["worth"]
         if "fix" in worth:
             worth["fix"]["text"] = in_python(worth["fix"]["text"])
         return worth | {key: in_python(worth[key]) for key in ("text", "advice") if key in worth}
@@ -183,7 +185,7 @@ class Node(contextlib.AbstractContextManager):
         request = request_of(settings)
         before = now = self.ask("/settings")
         if "values" not in before:
-            raise RuntimeError(before["fixed"] or "this node is too old for set(): update Caucus there")
+            raise RuntimeError(before["fixed"])
         if request:
             now = json.loads(self._request("/settings?lasting=true", json.dumps(request).encode(), None, "", "PATCH"))
         disclosure = now["switches"].get("send-rows")  # a note repeats it while rows are sent
@@ -234,6 +236,12 @@ class Node(contextlib.AbstractContextManager):
             # A public route would take a wrong password for that of a guest.
             self._request("/members", None, _socket_timeout(None), "")
             self._fingerprint = ""
+        if not self._has_checked_version:
+            card = self._request("/card", None, _socket_timeout(None), "")
+            check_node(self.url, json.loads(card), is_own=bool(self.password) and self.url.startswith(LOCAL))
+            self._has_checked_version = True
+            if path == "/card" and body is None:
+                return card
         return self._request(path, body, timeout, content_type)
 
     def _request(

@@ -2,7 +2,6 @@
 
 import math
 import numbers
-import re
 from collections.abc import Iterable, Mapping
 from typing import Any
 
@@ -37,16 +36,8 @@ def trust_flag(names: Iterable[str] | str | None) -> str | None:
     return with_flag([str(name) for name in names]) or ""
 
 
-def version_of(card: dict[str, Any]) -> tuple[int, int]:
-    """Return the release of the node with this reply to GET /card."""
-    number = re.match(r"v?(\d+)\.(\d+)", card.get("version", ""))
-    return (int(number[1]), int(number[2])) if number else (0, 1)  # the first release did not know its number
-
-
 def checked_threshold(threshold: Any, card: dict[str, Any], values: list[Any]) -> str | dict[str, float]:
     """Return a threshold as a request has it. values are the card's classes, as the user writes them."""
-    if version_of(card) < (0, 10):
-        raise RuntimeError(f"the node {card['name']} is too old for threshold=. Update Caucus there")
     if not values:
         raise ValueError("the team's task is regression, which has no classes: leave out threshold=")
     if isinstance(threshold, str) and threshold == "balanced":

@@ -7,7 +7,7 @@ import warnings
 from typing import Any
 
 from ._advice import in_python
-from ._child import Child, program
+from ._child import Child
 from ._copies import LentRows, await_copies, is_table, paths_of, tell_holders, with_flag
 from ._drift import check_prepare
 from ._held_out import HeldOut
@@ -16,7 +16,7 @@ from ._ids import features_with, pick, training_ids, without_unused_id
 from ._lend import CHOOSE, NotLentError
 from ._model import Model
 from ._node import Node, shared
-from ._overrule import trust_flag, version_of, weights_flag
+from ._overrule import trust_flag, weights_flag
 from ._persons import person_codes, person_ids
 from ._pictures import PictureModel, are_pictures
 from ._rare import facts_if_missed, low_recall_warning
@@ -26,10 +26,6 @@ from ._settings import as_arguments, flag_value, setting_name
 from ._thread import copy_settings, doubt_in_thread
 
 _LISTED = 5  # teammates that share names
-_OLD_BINARY = (
-    "{} is older than 0.10.0, so it may not keep restrictions such as drop=, here= and members_only= from last time. "
-    "Pass them in each call, or update that binary (see CAUCUS_BIN)"
-)
 
 
 def share(
@@ -224,8 +220,6 @@ def _id_features(voter: Model, *id_lists: list[str] | None) -> list[int]:
 def _tell(node: "Node", voter: Model, started: dict[str, Any], answers: bool, not_lent: str) -> None:
     """Say how the start went. People publish notebooks, so this shows no link."""
     card = node.ask("/card")
-    if version_of(card) < (0, 10):
-        warnings.warn(_OLD_BINARY.format(program()), stacklevel=3)
     renamed = card["columns"][0]["name"] != voter.card["columns"][0]["name"]
     for note in map(in_python, started["notes"] or []):
         if renamed and note.startswith(node.name + ":"):

@@ -15,7 +15,7 @@ from ._child import program, sentence
 from ._explain import as_shap, explain_rows
 from ._inputs import InputTable, Reply, ask_rows
 from ._node import Node, shared
-from ._overrule import checked_weights, version_of
+from ._overrule import checked_weights
 from ._pictures import questions_of
 from ._progress import Progress
 from ._secrets import redact
@@ -142,22 +142,13 @@ class Team:
         return answers
 
     def _options(self, card: dict[str, Any]) -> dict[str, Any]:
-        """Return the settings of a question. An old node would ignore them without a word."""
+        """Return the settings of a question."""
         if self.for_ not in (None, "me", "anyone"):
             raise ValueError(f'for_ must be "me" or "anyone", not {self.for_!r}')
-        version = version_of(card)
-        too_old = f"the node {card['name']} is too old for"
-        if self.here and version < (0, 2):
-            raise RuntimeError(f"{too_old} here=True: it would send your rows to all members. Update Caucus there")
-        if self.for_ == "me" and version < (0, 3):
-            raise RuntimeError(f'{too_old} for_="me": it always predicts for anyone. Update Caucus there')
-        weights = checked_weights(self.weights)
-        if (weights or self.live) and version < (0, 9):
-            raise RuntimeError(f"{too_old} weights= and live=: it would ignore them. Update Caucus there")
         options = {
             "for": self.for_,
             "here": bool(self.here),
-            "weights": weights,
+            "weights": checked_weights(self.weights),
             "live": bool(self.live),
             "quorum": _checked_quorum(self._setting("quorum")),
         }

@@ -27,14 +27,6 @@ X = numpy.linspace(-6, 6, 240).reshape(-1, 1)
 LABELS, NUMBERS = numpy.digitize(X[:, 0], [-1, 1]), 3 * X[:, 0]
 
 
-class Released(caucus.Node):
-    """Has the card of an earlier release, and must get no row."""
-
-    def ask(self, path: str, question: Any = None) -> Any:
-        assert path == "/card", path
-        return {"name": "old", "version": self.name, "columns": []}
-
-
 class Estimators(unittest.TestCase):
     def test_they_count_as_fitted(self) -> None:
         with caucus.share(LinearRegression().fit(X, NUMBERS), X, NUMBERS):
@@ -136,12 +128,6 @@ class Estimators(unittest.TestCase):
             self.assertGreater(caucus.Regressor().score(years, pay), 0.9)
             self.assertGreater(clone(caucus.Regressor(for_="anyone")).predict(years).mean(), 50_000)
             self.assertGreater(caucus.Regressor(for_="anyone", here=True).score(years, pay), 0.9)
-
-    def test_an_old_node_gets_no_row_that_it_would_misread(self) -> None:
-        with self.assertRaisesRegex(RuntimeError, "too old for here=True"):
-            caucus.Classifier(Released("", name="(devel)"), here=True).predict(X)
-        with self.assertRaisesRegex(RuntimeError, 'too old for for_="me"'):
-            caucus.Regressor(Released("", name="0.2.0+g1a2b3c4"), for_="me").predict(X)
 
     def test_load(self) -> None:
         table = pandas.DataFrame({"x": X[:, 0]})

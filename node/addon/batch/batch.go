@@ -75,8 +75,8 @@ type job struct {
 	progress func(part float64)
 }
 
-// Predict sends every row of f.Data to the node that connect returns, and writes the predictions.
-func (f File) Predict(ctx context.Context, connect func() (*api.Client, error), o api.Options) error {
+// Predict sends every row of f.Data to a node, and writes the predictions. connect returns its client and its card.
+func (f File) Predict(ctx context.Context, connect func() (*api.Client, api.Card, error), o api.Options) error {
 	in, err := openPath(f.Data)
 	if err != nil {
 		return err
@@ -87,7 +87,7 @@ func (f File) Predict(ctx context.Context, connect func() (*api.Client, error), 
 	fresh := job{File: f, input: in, format: f.chooseFormat(), options: o}
 	for {
 		j := fresh
-		if err := j.prepare(ctx, connect); err != nil {
+		if err := j.prepare(connect); err != nil {
 			return err
 		}
 		if err := j.run(ctx); !errors.Is(err, errRestart) {
@@ -97,7 +97,7 @@ func (f File) Predict(ctx context.Context, connect func() (*api.Client, error), 
 }
 
 // prepare reads the sample submission and the node's card.
-func (j *job) prepare(ctx context.Context, connect func() (*api.Client, error)) (err error) {
+func (j *job) prepare(connect func() (*api.Client, api.Card, error)) (err error) {
 	j.options.Patient = true
 	if j.Like != "" {
 		if j.sample, err = readSample(j.Like); err != nil {
@@ -106,10 +106,7 @@ func (j *job) prepare(ctx context.Context, connect func() (*api.Client, error)) 
 		j.sample.Screen, j.sample.probabilities = j.Screen, j.Probabilities
 		j.Probabilities, j.options.For = true, cmp.Or(j.options.For, api.ForAnyone) // by default, no extra weight for this node in a submission
 	}
-	if j.client, err = connect(); err != nil {
-		return err
-	}
-	if j.card, err = j.client.Card(ctx); err != nil {
+	if j.client, j.card, err = connect(); err != nil {
 		return err
 	}
 	j.spelling = j.card.OwnNames

@@ -8,7 +8,6 @@ import (
 
 	"gonum.org/v1/gonum/floats/scalar"
 
-	"caucus"
 	"caucus/ml"
 	"caucus/ml/table"
 )
@@ -40,8 +39,7 @@ func (j *job) keepForRecheck(input, output []string) {
 func (j *job) recheckSaved(ctx context.Context) error {
 	saved := j.saved
 	j.saved = savedRows{}
-	mayBeMetered := j.card.External || caucus.CompareVersions(j.card.Version, "0.8.0") < 0 // older nodes do not say
-	if saved.inputs == nil || mayBeMetered {
+	if saved.inputs == nil || j.card.External { // an external model may charge for each row
 		return nil
 	}
 	var text strings.Builder
