@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"slices"
 
-	"caucus"
 	"caucus/cluster/identity"
 	"caucus/cluster/session"
 	"caucus/cluster/state"
@@ -153,7 +152,6 @@ type Admin struct {
 	HasResigned bool     // another node was the administrator
 	Former      string   // the name of the pinned administrator, if she has not made this node's present token
 	Conflicts   []string // the members that name an administrator whose proof fails here
-	Earlier     []string // the members whose release obeys anybody's removal; nil without an administrator
 }
 
 // Admin returns the team's administrator.
@@ -179,12 +177,8 @@ func (c *Cluster) Admin() Admin {
 		if k.hasFalsePin {
 			a.Conflicts = append(a.Conflicts, k.Name)
 		}
-		if a.ID != "" && k.Program != "" && !supportsAdmin(k.Program) {
-			a.Earlier = append(a.Earlier, k.Name)
-		}
 	}
 	slices.Sort(a.Conflicts)
-	slices.Sort(a.Earlier)
 	return a
 }
 
@@ -193,15 +187,6 @@ func (c *Cluster) checkMayRemove(id identity.ID) error {
 		return NotAdminError{admin.Name}
 	}
 	return nil
-}
-
-func supportsAdmin(program string) bool {
-	return program == caucus.Version || caucus.CompareVersions(program, "0.9.0") >= 0 // the first test is for speed
-}
-
-// hasAdminSupport reports whether a peer is connected, and its release knows administrators.
-func (c *Cluster) hasAdminSupport(peer identity.ID) bool {
-	return supportsAdmin(c.sessions.Program(peer))
 }
 
 // teamPin returns the pin for this node's token, even after a resignation, or nil. The caller must hold c.mu.
@@ -230,7 +215,7 @@ func (c *Cluster) pinMessage() []byte {
 
 // tellPin sends a peer this node's pin, if it has one.
 func (c *Cluster) tellPin(peer identity.ID) {
-	if message := c.pinMessage(); message != nil && c.hasAdminSupport(peer) {
+	if message := c.pinMessage(); message != nil {
 		c.sessions.Tell(peer, topicAdmin, message)
 	}
 }
@@ -302,12 +287,12 @@ func (c *Cluster) keepEntry(old identity.Token) {
 // askForResignation asks a peer whether the administrator has left, since this node's inviter may not have known that.
 func (c *Cluster) askForResignation(peer identity.ID) {
 	c.awaitSwitch()
-	if c.Admin().Former != "" && c.hasAdminSupport(peer) {
+	if c.Admin().Former != "" && c.isConnected(peer) {
 		c.fetchRemovals(peer)
 	}
 }
 
-// fetchRemovals catches up on signed removals, which a node lacks if a release before 0.9.0 has let it in.
+// fetchRemovals catches up on signed removals, which a node lacks if its inviter's list did not arrive.
 func (c *Cluster) fetchRemovals(peer identity.ID) {
 	if theirs, err := c.fetchTeamList(c.ctx, peer); err == nil {
 		c.takeListedPin(peer, theirs)
@@ -318,7 +303,7 @@ func (c *Cluster) fetchRemovals(peer identity.ID) {
 // IsResignationLost reports whether this node is an administrator whose members would not hear that it leaves.
 func (c *Cluster) IsResignationLost() bool {
 	for peer := range c.sessions.Peers() {
-		if c.hasAdminSupport(peer) {
+		if c.isConnected(peer) {
 			return false
 		}
 	}

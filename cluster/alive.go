@@ -17,11 +17,11 @@ import (
 // as online whatever the gossip library memberlist says, since stale gossip may call a restarted node dead. Such a member
 // is probed instead, and loses its session if it does not answer: see exchange and checkSessions.
 //
-// Without a session, a member is offline if memberlist says so, or if dialling it keeps failing. memberlist probes members
-// one by one, and ever more slowly, so it needs minutes when a node loses many members at once.
+// Without a session, a member is offline if memberlist says so, if it has another protocol, or if dialling it keeps failing.
+// memberlist probes members one by one, and ever more slowly, so it needs minutes when a node loses many members at once.
 func (s *roster) isOffline(k *peerState, hasSession bool) bool {
 	_, alive := s.alive[k.ID]
-	return !hasSession && (!alive || !k.givenUp.IsZero())
+	return !hasSession && (!alive || !k.givenUp.IsZero() || k.Incompatible != nil)
 }
 
 // checkSessions detects a network outage early. While memberlist rates this node as unhealthy (its probes get no replies),

@@ -52,10 +52,6 @@ func (m membership) Receive(peer identity.ID, tokenNumber uint64, text []byte) b
 	return theirs.Chain.Head().Token == ledger.IDOf(own) && theirs.Chain.Head().Lists(peer)
 }
 
-func (m membership) Mismatch(peer identity.ID, tokenNumber uint64) {
-	m.c.noteOtherToken(peer, tokenNumber)
-}
-
 func (c *Cluster) offerFor(peer identity.ID) (o offer) {
 	c.tokenMu.Lock()
 	defer c.tokenMu.Unlock()

@@ -15,11 +15,11 @@ import (
 
 const (
 	contactsFile     = "members.json"
-	removedFile      = "removed.json"    // ids of removed members; added in release 0.3.0
-	tagsFile         = "team.json"       // tags of the team's tokens; added in release 0.7.0
-	removalsFile     = "removals.json"   // who removed whom; added in release 0.9.0
-	adminFile        = "admin.json"      // the team's administrator; added in release 0.9.0
-	historyFile      = "membership.json" // signed membership records; added in release 0.10.0
+	removedFile      = "removed.json"    // ids of removed members
+	tagsFile         = "team.json"       // tags of the team's tokens
+	removalsFile     = "removals.json"   // who removed whom
+	adminFile        = "admin.json"      // the team's administrator
+	historyFile      = "membership.json" // signed membership records
 	contactRetention = 30 * 24 * time.Hour
 	maxURLs          = 3 // URLs remembered per member
 )
@@ -31,15 +31,14 @@ type contact struct {
 	URLs []string    `json:"urls"`
 	Seen string      `json:"seen"` // date of the last session, such as 2026-12-31
 
-	// Typed and Left were added in 0.2.0.
 	Typed []string `json:"typed,omitempty"` // the subset of URLs that the user typed
 	Left  bool     `json:"left,omitempty"`  // the member said goodbye when it stopped
 
-	Missed   bool `json:"missed,omitempty"`    // this node changed its team token after it last met the member; since 0.6.0
-	NeverMet bool `json:"never_met,omitempty"` // see Member.NeverMet; since 0.7.0
+	Missed   bool `json:"missed,omitempty"`    // this node changed its team token after it last met the member
+	NeverMet bool `json:"never_met,omitempty"` // see Member.NeverMet
 
-	Relay  identity.ID    `json:"relay,omitempty"`  // see Member.lastRelay; since 0.11.0
-	Proved ledger.TokenID `json:"proved,omitempty"` // see peerState.provedToken; since 0.11.0
+	Relay  identity.ID    `json:"relay,omitempty"`  // see Member.lastRelay
+	Proved ledger.TokenID `json:"proved,omitempty"` // see peerState.provedToken
 }
 
 // HasMembers reports whether the node with this folder was in a team.
@@ -141,13 +140,16 @@ func (c *Cluster) saveOrWarn() {
 func (c *Cluster) KeepContacts(of func(identity.ID) bool) { c.isPinned = of }
 
 // save writes the contacts if they changed. It drops members that were last seen over 30 days before the most recently seen
-// member. Counting from that date instead of from today lets a team survive a summer break or a wrong clock.
+// member. Counting from that date instead of from today lets a team survive a summer break or a wrong clock. A member
+// with another protocol stays, since it cannot be seen.
 func (c *Cluster) save() error {
 	c.saveMu.Lock()
 	defer c.saveMu.Unlock()
 	contacts, newest := []contact{}, time.Time{}
+	isIncompatible := map[identity.ID]bool{}
 	c.mu.Lock()
 	for id, k := range c.known {
+		isIncompatible[id] = k.Incompatible != nil
 		if k.lastSeen.After(newest) {
 			newest = k.lastSeen
 		}
@@ -179,7 +181,10 @@ func (c *Cluster) save() error {
 	}
 	c.mu.Unlock()
 	oldest := newest.Add(-contactRetention).Format(time.DateOnly)
-	contacts = slices.DeleteFunc(contacts, func(k contact) bool { return k.Seen < oldest && (c.isPinned == nil || !c.isPinned(k.ID)) })
+	contacts = slices.DeleteFunc(contacts, func(k contact) bool {
+		isPinned := c.isPinned != nil && c.isPinned(k.ID)
+		return k.Seen < oldest && !isPinned && !isIncompatible[k.ID]
+	})
 	slices.SortFunc(contacts, func(a, b contact) int { return cmp.Compare(a.ID, b.ID) })
 	err := errors.Join(c.write(contactsFile, contacts), c.write(removedFile, removed), c.write(tagsFile, tags))
 	err = errors.Join(err, c.write(removalsFile, removals), c.write(adminFile, admin), c.write(historyFile, records))

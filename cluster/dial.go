@@ -40,9 +40,6 @@ func (c *Cluster) connect(id identity.ID) {
 	c.giveUp(id)
 	c.mu.Lock()
 	k := c.entry(id)
-	if k.tokenChanged && errors.Is(err, session.ErrToken) && !errors.Is(err, session.ErrNewer) {
-		err = session.ErrOlder
-	}
 	isApart := c.isApart(k) && (errors.Is(err, session.ErrToken) || errors.Is(err, session.ErrOlder))
 	if isApart {
 		err = ErrDiverged

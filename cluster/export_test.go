@@ -7,7 +7,11 @@ import (
 
 	"caucus/cluster/gossip"
 	"caucus/cluster/identity"
+	"caucus/cluster/ledger"
 )
+
+// Dial opens a WebSocket to a node.
+var Dial = dial
 
 // Kill stops a node as if its process was killed: without a goodbye.
 func (c *Cluster) Kill() error { return c.stop() }
@@ -22,10 +26,9 @@ func (c *Cluster) Gossip(packet []byte) {
 // ClaimByRemoval removes a member with a token that commits to this node, and names this node as the administrator.
 func (c *Cluster) ClaimByRemoval(ctx context.Context, removed Member) {
 	token := identity.NewTokenOf(c.self)
-	_, number := c.config.Folder.Token()
-	removal := c.signRemoval(removed, token, number+1)
-	c.changeToken(tokenChange{token: token, number: removal.Number, removals: []storedRemoval{removal}})
-	message, _ := json.Marshal(newToken{token.String(), removal.Number, removed.ID, removal.Signed, nil})
+	change := c.rotate(token, c.removalTerms(removed))
+	c.changeToken(change)
+	message, _ := json.Marshal(newToken{token.String(), new(change.chain.Head())})
 	c.askMembers(ctx, topicToken, message)
 	c.mu.Lock()
 	c.admin = adminState{pin: pin{ID: c.self}}
@@ -33,12 +36,20 @@ func (c *Cluster) ClaimByRemoval(ctx context.Context, removed Member) {
 	c.askAll(topicAdmin, c.pinMessage())
 }
 
+func (c *Cluster) removalTerms(removed Member) ledger.Terms {
+	_, number := c.config.Folder.Token()
+	return ledger.Terms{
+		Number:    number + 1,
+		Stays:     c.staying(removed.ID, keptOffline{}, nil),
+		Removed:   []identity.ID{removed.ID},
+		Statement: c.signRemoval(removed, number+1).Signed,
+	}
+}
+
 // SignedRemoval returns the message of a removal, without making it.
 func (c *Cluster) SignedRemoval(removed Member) map[string]any {
 	token := identity.NewTokenOf(c.self)
-	_, number := c.config.Folder.Token()
-	signed := c.signRemoval(removed, token, number+1).Signed
-	return map[string]any{"token": token.String(), "number": number + 1, "removed": removed.ID, "signed": signed}
+	return map[string]any{"token": token.String(), "rotation": c.rotate(token, c.removalTerms(removed)).chain.Head()}
 }
 
 // SendRemoval sends a message of SignedRemoval to all members.
@@ -71,3 +82,6 @@ func (c *Cluster) PrepareLies() func(met map[identity.ID]string) {
 	})
 	return func(met map[identity.ID]string) { lie.Store(&rights{Entitled: met}) }
 }
+
+// Identify acts as if a member had just made a handshake with this node's protocol.
+func (c *Cluster) Identify(id identity.ID) { membership{c}.Identified(id, nil) }

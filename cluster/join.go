@@ -26,6 +26,11 @@ func (c *Cluster) joinAt(ctx context.Context, link identity.Link) (member identi
 	before := c.teamList()
 	err = c.finder().withTokens(link, func(with session.Credential) error {
 		id, number, err := c.sessions.Join(ctx, link.URL, with)
+		if c.isIncompatibleMember(err) { // it will be at this address once the versions fit
+			c.mu.Lock()
+			c.entry(id).addURL(link.URL)
+			c.mu.Unlock()
+		}
 		if err != nil {
 			return err
 		}
@@ -58,7 +63,7 @@ func (c *Cluster) switchToken(
 	defer func() { <-c.switching }()
 	old, _ := c.config.Folder.Token()
 	err := c.adoptToken(peer, token, number)
-	theirs, _ := c.fetchTeamList(ctx, peer) // stays empty if the peer runs 0.1.0 or 0.2.0
+	theirs, _ := c.fetchTeamList(ctx, peer) // an empty one proves nothing, and removes nobody
 	isSame := before.isSameTeam(theirs, peer, number)
 	c.enterTeam(peer, theirs, before, isSame)
 	if isSame {
@@ -114,9 +119,9 @@ func (c *Cluster) adoptToken(id identity.ID, token identity.Token, number uint64
 type teamList struct {
 	Members []identity.ID `json:"members"`
 	Removed []identity.ID `json:"removed"`
-	Tags    []TeamTag     `json:"tags"` // since 0.7.0
+	Tags    []TeamTag     `json:"tags"`
 
-	// Since 0.9.0, a reply to withSigned also has these.
+	// Only a reply has these.
 	Signed      [][]byte `json:"signed,omitempty"` // the signed removals
 	Pin         *pin     `json:"pin,omitempty"`
 	Resignation []byte   `json:"resignation,omitempty"` // of the last administrator, whose token may have been replaced
@@ -132,20 +137,15 @@ func (c *Cluster) teamList() (r teamList) {
 	return r
 }
 
-// withSigned is the request for a teamList with the signed removals. Earlier releases would drop so long a reply.
-const withSigned = "signed"
-
-func (c *Cluster) serveTeamList(_ context.Context, _ identity.ID, request []byte) ([]byte, error) {
+func (c *Cluster) serveTeamList(context.Context, identity.ID, []byte) ([]byte, error) {
 	list := c.teamList()
-	if string(request) == withSigned {
-		list.Signed = c.signedRemovals()
-		c.mu.Lock()
-		list.Pin = c.teamPin()
-		if slices.Contains(list.Tags, c.admin.ResignedAt) {
-			list.Resignation = c.admin.Resignation
-		}
-		c.mu.Unlock()
+	list.Signed = c.signedRemovals()
+	c.mu.Lock()
+	list.Pin = c.teamPin()
+	if slices.Contains(list.Tags, c.admin.ResignedAt) {
+		list.Resignation = c.admin.Resignation
 	}
+	c.mu.Unlock()
 	return json.Marshal(list)
 }
 
@@ -153,7 +153,7 @@ func (c *Cluster) fetchTeamList(ctx context.Context, peer identity.ID) (list tea
 	const maxBytes = 256 << 10
 	ctx, cancel := context.WithTimeout(ctx, session.HandshakeTimeout)
 	defer cancel()
-	answer, err := c.sessions.Ask(ctx, peer, topicTeam, []byte(withSigned))
+	answer, err := c.sessions.Ask(ctx, peer, topicTeam, nil)
 	if err != nil {
 		return list, err
 	}
@@ -164,8 +164,8 @@ func (c *Cluster) fetchTeamList(ctx context.Context, peer identity.ID) (list tea
 }
 
 // isSameTeam reports whether l and theirs, the list that peer sent, describe the same team: whether they share a token tag.
-// number is how often peer's team has replaced its token, so a complete list has number+1 tags. Releases before 0.7.0 keep
-// no tags. So if theirs has fewer, a member in common is enough.
+// number is how often peer's team has replaced its token, so a complete list has number+1 tags. A stored list may lack
+// the first ones. So if theirs has fewer, a member in common is enough.
 func (l teamList) isSameTeam(theirs teamList, peer identity.ID, number uint64) bool {
 	if slices.ContainsFunc(l.Tags, func(tag TeamTag) bool { return slices.Contains(theirs.Tags, tag) }) {
 		return true
@@ -177,7 +177,7 @@ func (l teamList) isSameTeam(theirs teamList, peer identity.ID, number uint64) b
 // enterTeam updates the roster after this node has joined a peer with a new token. If that is another team, it forgets
 // all earlier teammates that are not connected with the new token.
 func (c *Cluster) enterTeam(peer identity.ID, theirs, before teamList, isSame bool) {
-	isConnected := func(other identity.ID) bool { return other == peer || c.sessions.Program(other) != "" }
+	isConnected := func(other identity.ID) bool { return other == peer || c.isConnected(other) }
 	leftBehind := slices.DeleteFunc(slices.Clone(before.Members), isConnected)
 	c.mu.Lock()
 	defer c.unlockAndSave()

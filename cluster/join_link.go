@@ -158,7 +158,7 @@ func (f Finder) withVariants(ctx context.Context, link identity.Link, join joinF
 	}
 	if other := otherScheme(link.URL); other != "" && err != nil && !errors.Is(err, session.ErrToken) {
 		link.URL = other
-		if again := join(ctx, link); again == nil || errors.Is(again, session.ErrToken) {
+		if again := join(ctx, link); again == nil || errors.Is(again, session.ErrToken) || isVersionError(again) {
 			return again
 		}
 	}
@@ -220,6 +220,8 @@ func (f Finder) redirect(ctx context.Context, link identity.Link, failure error)
 	_, replacements := f.Folder.Token()
 	switch {
 	case link.Token == nil, f.isOutdated(link), errors.Is(failure, session.ErrFull):
+		return link, false
+	case isVersionError(failure): // it hides whether the team has replaced the token
 		return link, false
 	case f.IsForeign(link) && replacements > 0:
 		return link, false

@@ -150,6 +150,7 @@ func (c *Cluster) awaitLinks(ctx context.Context, w *wanted) JoinState {
 
 // tryLinks tries the links in order until one works. A dead link counts as success if the node has found its team
 // anyway. So does a link to this node itself, if no other link works: the node is then the first of its team.
+// And so does a link of its own team that leads to a teammate with another protocol, which is dialled from then on.
 func (c *Cluster) tryLinks(ctx context.Context, w *wanted) (result JoinState) {
 	c.mu.Lock()
 	links := w.links
@@ -165,7 +166,7 @@ func (c *Cluster) tryLinks(ctx context.Context, w *wanted) (result JoinState) {
 	if !isRetry { // retries must spare the tunnels' quota
 		links = ResponsiveFirst(ctx, c.config.Machine, links)
 	}
-	isFirst := false
+	isFirst, isMember := false, false
 	for _, link := range links {
 		err := c.problemAt(link, isRetry)
 		if err == nil {
@@ -175,12 +176,17 @@ func (c *Cluster) tryLinks(ctx context.Context, w *wanted) (result JoinState) {
 		switch {
 		case err == nil, c.IsInTeamOf(link), c.isCatchingUp(link), leadsToBarred:
 			return JoinState{}
+		case c.isIncompatibleMember(err) && !c.finder().MayBringToken(link):
+			isMember = true
 		case errors.Is(err, session.ErrSelf):
 			isFirst = true
 			result.OwnName = serviceName(link)
 		default:
 			result.Failures = append(result.Failures, LinkError{link, err})
 		}
+	}
+	if isMember {
+		return JoinState{}
 	}
 	if isFirst {
 		return JoinState{OwnName: result.OwnName}

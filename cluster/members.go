@@ -16,7 +16,7 @@ import (
 type Member struct {
 	ID           identity.ID
 	Name         string
-	Program      string       // Caucus version, such as 0.1.0; "" if the member has not connected since this node started
+	Program      string       // Caucus version, such as 1.2.0; "" if the member has not connected since this node started
 	Kind         string       // kind of the member's model
 	URL          string       // where others can reach it
 	Version      uint32       // changes whenever the member's model does
@@ -27,6 +27,8 @@ type Member struct {
 	Since        time.Time // when the member went online or offline
 	Via          string    // name of the relay to this member; "" for a direct session
 	Problem      error     // why the last dial failed; nil if the member is connected or was not dialled yet
+
+	Incompatible *session.VersionError // set while the member has another protocol; it then counts as offline
 
 	ModelDown bool // the member says that its model server does not respond
 	Metered   bool // see Config.Metered
@@ -78,6 +80,7 @@ type peerState struct {
 
 	provedToken   ledger.TokenID // of its last handshake with this node; see Cluster.rights
 	hasRivalToken bool           // see Cluster.Rivals
+	lastHandshake time.Time      // when it last proved its key to this node, with any protocol; see incompatible.go
 }
 
 // isListed reports whether the peer counts as a member of the running team.
@@ -149,6 +152,9 @@ func (c *Cluster) others(test func(m *Member, k *peerState, hasSession bool) boo
 		relay, here := connected[id]
 		m = k.Member
 		m.Online = !c.isOffline(k, here)
+		if here {
+			m.Incompatible = nil
+		}
 		if !k.givenUp.IsZero() {
 			m.Since = k.givenUp
 		}
@@ -211,6 +217,9 @@ func (c *Cluster) IsKnownMember(id identity.ID) bool {
 	return k != nil && !k.lastSeen.IsZero() || slices.ContainsFunc(c.onDisk, func(k contact) bool { return k.ID == id })
 }
 
+// isConnected reports whether there is an open session with a node. Manager.Peers may still list a dropped one.
+func (c *Cluster) isConnected(id identity.ID) bool { return c.sessions.Program(id) != "" }
+
 // Name returns the name of a member, or "" if it is not known.
 func (c *Cluster) Name(id identity.ID) string {
 	c.mu.Lock()
@@ -241,6 +250,8 @@ func (c *Cluster) onSessionStart(id identity.ID, name, program string, token ide
 	c.removed = slices.DeleteFunc(c.removed, func(other identity.ID) bool { return other == id }) // in case it was removed, then reinvited
 	k.met, k.tokenChanged, k.lastSeen, k.givenUp, c.announced = true, false, time.Now(), time.Time{}, true
 	k.isApart = false
+	k.Incompatible = nil
+	k.lastHandshake = k.lastSeen
 	k.hasRivalToken = false
 	k.provedToken = ledger.IDOf(token)
 	c.noteReunion(id)

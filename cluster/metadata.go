@@ -18,7 +18,7 @@ type LabelsDigest struct {
 	Rows int    `json:"labels"`
 	Hash uint32 `json:"version"` // changes whenever the labelled rows do
 
-	// Sequence counts the changes, so that updates can be put in order; it is 0 before release 0.7.0. Hash cannot do that:
+	// Sequence counts the changes, so that updates can be put in order. Hash cannot do that:
 	// after rows are added and then undone, it has its old value again, and a member that fetched in between would see no
 	// change. Each run of the node counts from a random number, so that a restart is unlikely to repeat a Sequence.
 	Sequence uint32 `json:"turn,omitzero"`
@@ -79,9 +79,9 @@ type metadata struct {
 	URL     string       `json:"url,omitempty"`
 	Version uint32       `json:"version"`
 	Labels  LabelsDigest `json:"news,omitzero"`
-	Down    bool         `json:"down,omitempty"`    // since 0.8.0
-	Metered bool         `json:"metered,omitempty"` // since 0.8.0
-	Public  bool         `json:"public,omitempty"`  // since 0.11.0
+	Down    bool         `json:"down,omitempty"`
+	Metered bool         `json:"metered,omitempty"`
+	Public  bool         `json:"public,omitempty"`
 }
 
 func (c *Cluster) metadata() []byte {

@@ -62,9 +62,7 @@ func TestStaleLabelsDigestIsIgnored(t *testing.T) {
 		version, turn uint32
 		labels, want  int
 	}{
-		{"from an earlier release", 5000, 0, 3, 3},
-		{"from it again", 5000, 0, 1, 1},
-		{"after an update", 1234, 3, 2, 2},
+		{"the first", 1234, 3, 2, 2},
 		{"late", 1234, 2, 7, 2},
 		{"after a new start", 9000, 1, 4, 4},
 	} {

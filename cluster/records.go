@@ -4,16 +4,17 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"maps"
 	"os"
+	"slices"
 	"time"
 
-	"caucus/cluster/gossip"
 	"caucus/cluster/identity"
 	"caucus/cluster/replog"
 	"caucus/cluster/session"
 )
 
-// recordsFile has the replicated log as it was at the last shutdown; added in release 0.8.0.
+// recordsFile has the replicated log as it was at the last shutdown.
 const recordsFile = "records.bin"
 
 // RecordsConfig describes the records of the replicated log, which the cluster itself does not read.
@@ -36,18 +37,6 @@ func (c *Cluster) Audience() (members []identity.ID) {
 		}
 	}
 	return members
-}
-
-// BroadcastToLegacy sends a message to the connected members whose release does not replicate records. There is no reply.
-func (c *Cluster) BroadcastToLegacy(topic Topic, message []byte) {
-	for id := range c.sessions.Peers() {
-		if gossip.Replicates(c.sessions.Program(id)) {
-			continue
-		}
-		if body, err := c.applyGate(c.ctx, topic, Message{To: id, Body: message}); err == nil {
-			c.sessions.Tell(id, topic.Name, body)
-		}
-	}
 }
 
 func (c *Cluster) openRecords() {
@@ -83,21 +72,14 @@ type recordsNetwork struct {
 	cluster *Cluster
 }
 
-func (n recordsNetwork) Peers() (peers []identity.ID) {
-	for id := range n.Manager.Peers() {
-		if gossip.Replicates(n.Program(id)) {
-			peers = append(peers, id)
-		}
-	}
-	return peers
-}
+func (n recordsNetwork) Peers() []identity.ID { return slices.Collect(maps.Keys(n.Manager.Peers())) }
 
-var errNoReplica = errors.New("no session with a member that replicates records")
+var errNoSession = errors.New("no session with that member")
 
 // Ask fails if there is no session, so that an announcement cannot make this node dial.
 func (n recordsNetwork) Ask(ctx context.Context, peer identity.ID, topic string, body []byte) ([]byte, error) {
-	if !gossip.Replicates(n.Program(peer)) {
-		return nil, errNoReplica
+	if !n.cluster.isConnected(peer) {
+		return nil, errNoSession
 	}
 	return n.Manager.Ask(ctx, peer, topic, body)
 }

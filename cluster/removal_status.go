@@ -15,7 +15,7 @@ type history struct {
 	For        TeamTag           `json:"for"` // this node's token; under any other, Chain and Conflict are void
 	Chain      ledger.Chain      `json:"rotations,omitempty"`
 	Conflict   Conflict          `json:"conflict,omitzero"`
-	Disputes   disputes          `json:"disputes,omitempty"` // since 0.11.0
+	Disputes   disputes          `json:"disputes,omitempty"`
 	Departures ledger.Departures `json:"departures,omitempty"`
 	// Next is the chain's last token until secret.json has it, so that a crash cannot leave a chain without its token.
 	Next []byte `json:"next,omitempty"`

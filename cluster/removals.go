@@ -17,7 +17,7 @@ import (
 type Removal struct {
 	ID        identity.ID `json:"id"`
 	Name      string      `json:"name"`
-	By        identity.ID `json:"by"` // empty if it is unsigned, and was only forwarded to this node
+	By        identity.ID `json:"by"` // may be empty in a stored, unsigned one
 	ByName    string      `json:"by_name"`
 	Time      time.Time   `json:"time"`
 	Number    uint64      `json:"number"`            // of the token that it has made
@@ -29,12 +29,11 @@ type Removal struct {
 type storedRemoval struct {
 	Removal
 	Replaces string `json:"replaces,omitempty"` // see statement
-	Signed   []byte `json:"signed,omitempty"`   // nil if a release before 0.9.0 has made it
+	Signed   []byte `json:"signed,omitempty"`   // nil if it was refused, only announced, or stored without one
 }
 
-// A statement is what a remover signs. Members pass it on, so it has only a digest of the token.
+// A statement is what a remover signs. Members pass it on, so it has no token.
 type statement struct {
-	Token    string      `json:"token"`
 	Number   uint64      `json:"number"`
 	Removed  identity.ID `json:"removed"`
 	Replaces string      `json:"replaces"` // the sealed tag of the previous token, so that it counts in no other team
@@ -48,11 +47,8 @@ const (
 	maxSignedSize = 700           // bytes
 )
 
-func removalDigest(token identity.Token) string { return token.Digest([]byte("removal")) }
-
-func (c *Cluster) signRemoval(m Member, token identity.Token, number uint64) storedRemoval {
+func (c *Cluster) signRemoval(m Member, number uint64) storedRemoval {
 	s := statement{
-		Token:    removalDigest(token),
 		Number:   number,
 		Removed:  m.ID,
 		Replaces: c.TeamTag().seal(),
@@ -89,23 +85,6 @@ func (c *Cluster) storedRemovalOf(s statement, author identity.ID, signed []byte
 	return storedRemoval{Removal: removal, Replaces: s.Replaces, Signed: signed}
 }
 
-// removalOf reads the removal in a message. It counts as unsigned unless the signature covers all of the message.
-func (c *Cluster) removalOf(m newToken, token identity.Token) storedRemoval {
-	s, author, err := parseStatement(m.Signed)
-	if err == nil && s.Token == removalDigest(token) && s.Number == m.Number && s.Removed == m.Removed {
-		return c.storedRemovalOf(s, author, m.Signed)
-	}
-	id := identity.ID(printable(string(m.Removed)))
-	return storedRemoval{Removal: Removal{ID: id, Name: c.NameOrID(id), Time: time.Now(), Number: m.Number}}
-}
-
-// obeys reports whether a removal counts for this node.
-func (c *Cluster) obeys(r storedRemoval) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.adminID() == "" || c.isSignedBy(r, c.adminID())
-}
-
 // isSignedBy reports whether a node has signed a removal in this team. The caller must hold c.mu.
 func (c *Cluster) isSignedBy(r storedRemoval, author identity.ID) bool {
 	return r.Signed != nil && r.By == author && c.hasSeal(r.Replaces)
@@ -123,7 +102,7 @@ func (c *Cluster) refuse(from identity.ID, removals ...storedRemoval) {
 		k.isApart = true
 	}
 	c.unlockAndNotify()
-	if c.sessions.Program(from) != "" {
+	if c.isConnected(from) {
 		time.AfterFunc(c.config.Pace/5, func() { c.sessions.Drop(from) }) // after the reply
 	}
 }
@@ -147,21 +126,9 @@ func (r storedRemoval) isSame(other storedRemoval) bool {
 
 // complete adds what a later report of the same removal knows.
 func (r *storedRemoval) complete(later storedRemoval) {
-	if r.By == "" {
-		r.By = later.By
-		r.ByName = later.ByName
-	}
 	if r.Signed == nil && r.By == later.By {
 		r.Signed = later.Signed
 		r.Replaces = later.Replaces
-	}
-}
-
-func (c *Cluster) nameRemover(r storedRemoval) {
-	c.mu.Lock()
-	defer c.unlockAndNotify()
-	if i := slices.IndexFunc(c.removals, r.isSame); i >= 0 {
-		c.removals[i].complete(r)
 	}
 }
 
@@ -204,8 +171,7 @@ func (c *Cluster) applyRemovals(theirs teamList) {
 			proven = append(proven, c.storedRemovalOf(s, author, signed))
 		}
 	}
-	isBack := func(id identity.ID) bool { return c.sessions.Program(id) != "" } // Peers may still list a dropped session
-	removed := slices.DeleteFunc(slices.Clone(theirs.Removed), isBack)
+	removed := slices.DeleteFunc(slices.Clone(theirs.Removed), c.isConnected)
 	c.mu.Lock()
 	defer c.unlockAndSave()
 	admin := cmp.Or(c.adminID(), c.formerAdmin())
@@ -225,7 +191,7 @@ func (c *Cluster) applyRemovals(theirs teamList) {
 
 // tellRemoved lets a member know who removes it. It waits only briefly, since that member is not locked out yet.
 func (c *Cluster) tellRemoved(ctx context.Context, id identity.ID) {
-	if !c.hasAdminSupport(id) {
+	if !c.isConnected(id) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, c.config.Pace/5)
@@ -260,7 +226,7 @@ func (c *Cluster) RemovedBy() string {
 	head := c.history.Chain.Head()
 	c.mu.Unlock()
 	for _, r := range removals {
-		if c.isOwnRemoval(r) && c.sessions.Program(r.By) == "" {
+		if c.isOwnRemoval(r) && !c.isConnected(r.By) {
 			return r.ByName
 		}
 	}

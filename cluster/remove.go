@@ -80,7 +80,7 @@ func (c *Cluster) commitRemoval(removed Member, kept keptOffline) (message []byt
 	unbarred := c.settleAgainst(removed.ID)
 	_, number := c.config.Folder.Token()
 	token := c.newToken()
-	removal := c.signRemoval(removed, token, number+1)
+	removal := c.signRemoval(removed, number+1)
 	change := c.rotate(token, ledger.Terms{
 		Number:    removal.Number,
 		Stays:     c.staying(removed.ID, kept, unbarred),
@@ -93,7 +93,7 @@ func (c *Cluster) commitRemoval(removed Member, kept keptOffline) (message []byt
 	if isMutual {
 		c.noteConflict(Conflict{By: removed.ID, ByName: removed.Name, IsSplit: true})
 	}
-	message, _ = json.Marshal(newToken{token.String(), removal.Number, removed.ID, removal.Signed, new(change.chain.Head())})
+	message, _ = json.Marshal(newToken{Token: token.String(), Rotation: new(change.chain.Head())})
 	return message, err
 }
 
@@ -132,7 +132,7 @@ func (c *Cluster) Retire(ctx context.Context, nameOrID string) (retired Member, 
 		const text = "nobody waits for %s, since its lent model votes. To drop that too, remove it without --keep-token"
 		return retired, nil, fmt.Errorf(text, retired.Name)
 	}
-	if c.sessions.Program(retired.ID) != "" {
+	if c.isConnected(retired.ID) {
 		return retired, nil, fmt.Errorf("%s is online, and would rejoin at once. Stop it first", retired.Name)
 	}
 	c.Forget(retired.ID)

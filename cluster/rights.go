@@ -146,7 +146,7 @@ func (c *Cluster) metByOthers(ctx context.Context, removed identity.ID) []Member
 	return membersOf(met)
 }
 
-// askForRights returns the replies that arrive in time. Releases before 0.11.0 give none.
+// askForRights returns the replies that arrive in time.
 func (c *Cluster) askForRights(ctx context.Context, except identity.ID) (replies []rights) {
 	ctx, cancel := context.WithTimeout(ctx, 2*c.config.Pace)
 	defer cancel()

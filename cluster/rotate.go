@@ -12,7 +12,7 @@ import (
 type tokenChange struct {
 	token    identity.Token
 	number   uint64
-	chain    ledger.Chain    // ends with token; nil for a removal by a release before 0.10.0, which lists nobody
+	chain    ledger.Chain    // ends with token
 	tags     []TeamTag       // of tokens that this node may have missed
 	removals []storedRemoval // that are news
 }
@@ -47,30 +47,18 @@ func (c *Cluster) changeToken(change tokenChange) error {
 	// Append the new tag before setting the token. teamTags discards a list that lacks the current token's tag.
 	c.tags = withTags(c.teamTags(), change.tags, tagOf(change.token))
 	c.history = c.history.of(old)
-	if change.chain != nil {
-		c.history.Chain = change.chain
-		c.history.Next = change.token[:]
-	}
+	c.history.Chain = change.chain
+	c.history.Next = change.token[:]
 	c.mu.Unlock()
 	c.saveOrWarn() // after a crash, a token without its tag would seem to be another team's
 	err := c.config.Folder.SetToken(change.token, change.number)
-	if change.chain != nil {
-		c.dropUnlisted(change.chain.Head())
-	} else {
-		c.sessions.Drop(change.removals[0].ID)
-	}
-	connected := c.sessions.Peers()
+	c.dropUnlisted(change.chain.Head())
 	c.mu.Lock()
 	defer c.unlockAndSave()
 	c.history.For = tagOf(change.token)
 	c.history.Chain = change.chain
 	c.history.Conflict = Conflict{}
 	c.history.Next = nil
-	for id := range connected {
-		if k := c.known[id]; k != nil && change.chain == nil { // such a removal sends the token to all who are online
-			k.provedToken = ledger.IDOf(change.token)
-		}
-	}
 	c.applyChain(change.chain, change.removals)
 	c.forgetRefusals()
 	return err

@@ -118,8 +118,8 @@ func (c *Cluster) MembersApart() []string {
 // IsOnThisSide reports whether a key is this node's, or has a right to its token.
 func (c *Cluster) IsOnThisSide(id identity.ID) bool { return id == c.self || c.rights().has(id) }
 
-// noteOtherToken is called for a peer whose token no record relates to this node's. If both have the same number, they
-// come from concurrent removals, one of them by a release before 0.10.0.
+// noteOtherToken is called for a peer whose token no record relates to this node's. If both have the same number, the
+// peer is in another team now, or has followed a concurrent removal that left no record.
 func (c *Cluster) noteOtherToken(peer identity.ID, number uint64) {
 	_, own := c.config.Folder.Token()
 	c.mu.Lock()

@@ -105,10 +105,6 @@ func (n *Node) adminNotes(admin cluster.Admin) (notes []string) {
 			"the team. Ask the team's founder for the link"
 		notes = append(notes, fmt.Sprintf(text, phrase.First(admin.Conflicts, 3)))
 	}
-	if admin.Earlier != nil {
-		const text = "releases before 0.9.0 obey any member's removal, and then drop out of the team. That concerns %s"
-		notes = append(notes, fmt.Sprintf(text, phrase.First(admin.Earlier, 3)))
-	}
 	if admin.Former != "" {
 		const text = "the administrator %s has not made this node's join link, so this node is apart from that team. " +
 			"Ask %[1]s for the link. To stay here instead, leave and join again"

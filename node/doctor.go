@@ -31,6 +31,7 @@ func (n *Node) doctor() []api.Finding {
 	found := append([]api.Finding{n.checkAddress(ctx, here)}, findingsOf(canReach, n.soleRelayNote())...)
 	membership := api.Finding{Question: amIIn, OK: in, What: status}
 	missed := findingsOf(amIIn, append(n.lostRelayNote(), n.replicasNote(n.team.CurrentView())...))
+	missed = append(n.checkVersions(), missed...)
 	split := n.splitNote()
 	if split != "" {
 		missed = append(missed, api.Finding{Question: amIIn, What: split})
@@ -46,12 +47,25 @@ func (n *Node) doctor() []api.Finding {
 	found = append(append(found, membership), missed...)
 	if len(here) == 0 && split == "" && n.provenLockout() == nil {
 		for _, m := range n.cluster.Away() {
-			if m.Problem != nil {
+			if m.Problem != nil && m.Incompatible == nil {
 				found = append(found, api.Finding{Question: amIIn, What: m.Name + ": " + m.Problem.Error()})
 			}
 		}
 	}
 	return append(found, n.checkModel(ctx)...)
+}
+
+// checkVersions returns a failed check for each member with another protocol.
+func (n *Node) checkVersions() (found []api.Finding) {
+	for _, m := range n.cluster.Incompatible() {
+		const do = "Update Caucus here, and restart this node."
+		f := api.Finding{Question: amIIn, What: m.Incompatible.Error() + ".", Do: do}
+		if m.Incompatible.IsPeerOlder() {
+			f.Do = "Ask " + m.Name + " to update Caucus, and to restart the node."
+		}
+		found = append(found, f)
+	}
+	return found
 }
 
 // checkAddress tests whether teammates can reach this node, by calling its public tunnel URL. Without a tunnel, it cannot

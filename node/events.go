@@ -26,6 +26,7 @@ type observer struct {
 	models   map[identity.ID]seenModel
 	held     []heldEvent // see restartGrace
 	hasAdmin bool
+	reasons  map[string]string // why members are incompatible, as last published, by member ID
 	muted    map[identity.ID]bool
 	weights  map[string]float64 // as last published, by member ID; nil while nobody watches
 	details  map[api.EventKind]string
@@ -67,6 +68,7 @@ func (o *observer) update() {
 	o.publishResignation()
 	o.publishDepartures(now, v)
 	o.publishArrivals(now, v)
+	o.publishIncompatible(now)
 	o.publishNewModels(v)
 	o.publishProblems(now)
 	o.publishWarnings(now)
@@ -171,6 +173,19 @@ func (o *observer) publishArrival(m api.Member) {
 		e.Model = "" // it may have changed, and the news of that can come later
 	}
 	o.publishInOrder(e)
+}
+
+// publishIncompatible reports each member with another protocol once.
+func (o *observer) publishIncompatible(now api.Members) {
+	reasons := map[string]string{}
+	for _, m := range now.IncompatibleMembers() {
+		reasons[m.ID] = m.Reason
+		if o.reasons[m.ID] != m.Reason {
+			e := api.Event{Kind: api.EventIncompatible, Member: m.Name, MemberID: m.ID, Version: m.Program, Detail: m.Reason}
+			o.publishInOrder(e)
+		}
+	}
+	o.reasons = reasons
 }
 
 // publishProblems reports when the join, the tunnel or the public URL changes.

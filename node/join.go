@@ -110,8 +110,8 @@ func advise(f cluster.Finder, link identity.Link, err error) error {
 	case errors.Is(err, session.ErrRefused), errors.Is(err, session.ErrOlder): // the network works
 		return fmt.Errorf("%w.%s", err, KeepsTrying)
 	}
-	if older, ok := errors.AsType[session.VersionError](err); ok {
-		return joinError{older.Error(), err}
+	if incompatible, ok := errors.AsType[session.VersionError](err); ok {
+		return joinError{incompatible.Error(), err}
 	}
 	if f.Machine.IsLocal(link.URL) {
 		return fmt.Errorf("%w. Is that node running? %w.%s", err, advice.UseUpstream, KeepsTrying)
@@ -160,9 +160,7 @@ func (n *Node) joinProblem(here []string) error {
 	}
 	isAlone := len(here) == 0
 	for _, m := range n.cluster.Away() { // check even if teammates are online: they may have missed a token change, too
-		// A removal by a release before 0.10.0 leaves no record, so only the handshake shows it.
-		isRefused := errors.Is(m.Problem, session.ErrToken) && isAlone
-		if isRefused || errors.Is(m.Problem, session.ErrNewer) {
+		if errors.Is(m.Problem, session.ErrNewer) { // if no record of the removal has arrived, only the handshake shows it
 			if admin := n.cluster.Admin(); !admin.IsPresent {
 				const why = "your team has a new join link, perhaps because a member was removed"
 				return n.lockedOut(why, cmp.Or(admin.Name, m.Name), m.Problem)

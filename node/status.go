@@ -32,18 +32,13 @@ func (n *Node) members(view *team.View) api.Members {
 			members[i].Notes = append(members[i].Notes, note)
 		}
 	}
-	for _, d := range view.Findings() { // clients before 0.4.0 do not read Differences, so repeat some in the members' notes
-		for i, m := range members {
-			if (d.Kind == api.InLabels || d.Kind == api.InAnswer) && slices.Contains(d.Members, m.Name) {
-				members[i].Notes = append(m.Notes, d.Text)
-			}
-		}
-	}
 	reply := api.Members{
 		Self: string(n.cluster.Self().ID), JoinLink: n.JoinLink(), Invitation: n.invitation(members), Members: members,
 		Differences: slices.Clone(view.Findings()), NewTable: n.addOns.newTableNote(), Teacher: string(n.addOns.teacher),
 	}
 	reply.Absent = n.absentMembers(view)
+	markIncompatible(reply.Members, view)
+	markIncompatible(reply.Absent, view)
 	reply.Noted = api.NewNoted(n.teamNotes(view))
 	reply.MembersOnly = view.HasMembersOnly
 	if reply.NewTable == "" {
@@ -77,6 +72,23 @@ func (n *Node) absentMembers(view *team.View) []api.Member {
 	return n.recent.Members(&absent)[1:]
 }
 
+// markIncompatible gives the members that have another protocol their version and that reason.
+func markIncompatible(members []api.Member, view *team.View) {
+	for _, away := range view.Away { // view.Members knows an absent lender only from its model
+		i := slices.IndexFunc(members, func(m api.Member) bool { return m.ID == string(away.ID) })
+		if away.Incompatible == nil || i < 0 {
+			continue
+		}
+		m := &members[i]
+		m.Program = away.Incompatible.Theirs
+		m.Reason = away.Incompatible.Error()
+		m.Incompatible = api.Newer
+		if away.Incompatible.IsPeerOlder() {
+			m.Incompatible = api.Older
+		}
+	}
+}
+
 // invitation returns the "caucus serve" flags to send to a new teammate: --join with the links, and usually either a
 // placeholder for --data or a --model that the team lacks.
 func (n *Node) invitation(members []api.Member) string {
@@ -103,7 +115,7 @@ func (n *Node) joinFlag() string { return fmt.Sprintf("--join %q", strings.Join(
 // privacyFlags returns this node's privacy flags for the invitation, so that a teammate who pastes
 // it gets the same protection.
 func (c Config) privacyFlags() (flags string) {
-	if c.Table != nil { // a name that this table lacks would stop a release before 0.10.0
+	if c.Table != nil { // only the names that this table has
 		c.Drop = c.Table.Dropped
 	}
 	if len(c.Drop) > 0 { // "+" adds to the teammate's own --drop list instead of replacing it
@@ -148,19 +160,34 @@ func (n *Node) JoinLinks() (links []string) {
 func (n *Node) Status() (in bool, text string) { return n.status(n.others()) }
 
 // OnlineSummary says how many members are online.
-func (n *Node) OnlineSummary() string { return onlineSummary(n.others()) }
+func (n *Node) OnlineSummary() string { return n.onlineSummary(n.others()) }
 
-func onlineSummary(here, missing []string) string {
-	switch members := 1 + len(here); {
-	case members == 1 && len(missing) > 0:
-		return fmt.Sprintf("1 of %d members is online. Waiting for %s.", 1+len(missing), phrase.First(missing, 3))
-	case members == 1:
-		return "Online: only this node."
-	case len(missing) > 0:
-		return fmt.Sprintf("%d of %d members are online. Offline: %s.", members, members+len(missing), phrase.First(missing, 3))
-	default:
-		return fmt.Sprintf("Online: %d members.", members)
+func (n *Node) onlineSummary(here, missing []string) string {
+	var incompatible []string
+	for _, m := range n.cluster.Incompatible() {
+		incompatible = append(incompatible, m.Name)
 	}
+	online := 1 + len(here)
+	all := online + len(missing) + len(incompatible)
+	switch {
+	case all == 1:
+		return "Online: only this node."
+	case all == online:
+		return fmt.Sprintf("Online: %d members.", online)
+	}
+	text := fmt.Sprintf("%d of %d members are online.", online, all)
+	lead := " Offline: "
+	if online == 1 {
+		text = fmt.Sprintf("1 of %d members is online.", all)
+		lead = " Waiting for "
+	}
+	if len(missing) > 0 {
+		text += lead + phrase.First(missing, 3) + "."
+	}
+	if len(incompatible) > 0 {
+		text += " Incompatible version: " + phrase.First(incompatible, 3) + "."
+	}
+	return text
 }
 
 // SearchHelp returns advice on reconnecting, or "" if none is needed.
@@ -171,8 +198,8 @@ func (n *Node) status(here, missing []string) (in bool, text string) {
 		return false, "NOT joined: " + err.Error()
 	}
 	switch {
-	case len(missing) > 0:
-		return true, "You are in: " + onlineSummary(here, missing)
+	case len(missing) > 0, n.cluster.Incompatible() != nil:
+		return true, "You are in: " + n.onlineSummary(here, missing)
 	case len(here) == 0:
 		return true, "You are in: your node runs." + n.ownNameNote()
 	}
@@ -189,6 +216,7 @@ func (n *Node) searchHelp(here, names []string) string {
 	}
 	for _, m := range n.cluster.Away() {
 		switch {
+		case m.Incompatible != nil: // it was found
 		case m.Left && m.Program != "": // it was connected during this run and then shut down, so the network is fine
 			return ""
 		case m.Left: // the member left before this node started
@@ -212,10 +240,7 @@ const outsideContainer = "Others need a tunnel (--tunnel srv.us), " +
 // LinkNote returns a warning if some teammates may be unable to use the join link, and otherwise "".
 func (n *Node) LinkNote() string {
 	link := n.cluster.Link().URL
-	host, path, _ := strings.Cut(link[strings.Index(link, "://")+3:], "/")
 	switch {
-	case path != "":
-		return fmt.Sprintf("Teammates with Caucus 0.1.0 must update before they join: it ignores the path /%s after %s.", path, host)
 	case link != n.cluster.Self().URL: // a teammate's tunnel
 	case strings.HasPrefix(link, "http://") && n.public.URL() == "" && n.public.tunnel == nil && n.machine.InContainer:
 		return "This node runs in a container, so only other containers can use this link. " + outsideContainer
@@ -224,10 +249,10 @@ func (n *Node) LinkNote() string {
 }
 
 // others returns the names of the online teammates, and of those that recently dropped out without announcing it. If nobody
-// is online, the second list also has those that dropped out days ago.
+// is online, the second list also has those that dropped out days ago. Neither has those with another protocol.
 func (n *Node) others() (here, missing []string) {
 	for _, m := range n.team.CurrentView().Members[1:] {
-		if m.Since.IsZero() || m.IsArriving() { // the first is an absent lender
+		if m.Since.IsZero() || m.IsArriving() || m.Incompatible != nil { // the first is an absent lender
 			continue
 		}
 		if m.Online {
@@ -240,7 +265,7 @@ func (n *Node) others() (here, missing []string) {
 		return here, missing
 	}
 	for _, m := range n.cluster.Away() {
-		if !m.Left && !slices.Contains(missing, m.Name) {
+		if !m.Left && m.Incompatible == nil && !slices.Contains(missing, m.Name) {
 			missing = append(missing, m.Name)
 		}
 	}

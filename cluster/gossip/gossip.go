@@ -21,7 +21,6 @@ const Topic = "g"
 // Sessions is the subset of session.Manager that the transport uses.
 type Sessions interface {
 	Tell(peer identity.ID, topic string, packet []byte) // copies the packet, and does not wait
-	Program(peer identity.ID) string
 	Open(ctx context.Context, peer identity.ID) (net.Conn, error)
 }
 
@@ -78,15 +77,6 @@ func (t *Transport) DialTimeout(string, time.Duration) (net.Conn, error) { retur
 // WriteToAddress sends a packet, or drops it if there is no session. It never returns an error: memberlist would take that
 // for a fault of this node, and would not mark the receiver as dead.
 func (t *Transport) WriteToAddress(packet []byte, to memberlist.Address) (time.Time, error) {
-	program := t.sessions.Program(identity.ID(to.Name))
-	if !Replicates(program) {
-		if packet = withoutUserMessages(packet); packet == nil {
-			return time.Now(), nil
-		}
-	}
-	if usesShortPackets(program) {
-		packet = shorten(packet)
-	}
 	t.sessions.Tell(identity.ID(to.Name), Topic, packet)
 	return time.Now(), nil
 }
@@ -98,24 +88,13 @@ func (t *Transport) DialAddressTimeout(to memberlist.Address, timeout time.Durat
 	if err != nil {
 		return nil, err
 	}
-	return t.wrap(identity.ID(to.Name), stream), nil
-}
-
-// wrap returns a stream with a peer as memberlist may use it.
-func (t *Transport) wrap(peer identity.ID, stream net.Conn) net.Conn {
-	if !Replicates(t.sessions.Program(peer)) {
-		stream = legacyStream{stream}
-	}
-	return &checkedStream{Conn: stream}
+	return &checkedStream{Conn: stream}, nil
 }
 
 // TakePacket gives memberlist a packet that another node sent.
 func (t *Transport) TakePacket(from identity.ID, packet []byte) {
 	if !isAllowed(packet) {
 		return
-	}
-	if usesShortPackets(t.sessions.Program(from)) {
-		packet = lengthen(packet, from)
 	}
 	address := &net.UDPAddr{IP: placeholder(from), Port: 1}
 	select {
@@ -125,9 +104,9 @@ func (t *Transport) TakePacket(from identity.ID, packet []byte) {
 }
 
 // TakeStream gives memberlist a stream that another node opened.
-func (t *Transport) TakeStream(from identity.ID, stream net.Conn) {
+func (t *Transport) TakeStream(stream net.Conn) {
 	select {
-	case t.streams <- t.wrap(from, stream):
+	case t.streams <- &checkedStream{Conn: stream}:
 	case <-t.done:
 		stream.Close()
 	}

@@ -1,7 +1,7 @@
 package gossip
 
-// Only this file depends on memberlist's private wire format. It needs the format to talk to old releases, for Introduce,
-// and to reject messages that could exhaust memory. TestPrivatePackets fails if the format changes.
+// Only this file depends on memberlist's private wire format. It needs the format for Introduce, and to reject
+// messages that could exhaust memory. TestPrivatePackets fails if the format changes.
 
 import (
 	"bytes"
@@ -14,13 +14,11 @@ import (
 	"github.com/hashicorp/go-msgpack/v2/codec"
 	"github.com/hashicorp/memberlist"
 
-	"caucus"
 	"caucus/cluster/identity"
 )
 
 // Types of memberlist's messages: their first byte.
 const (
-	pingType     = 0
 	aliveType    = 4
 	lastSimple   = 5 // types 0 to 5 each concern a single node
 	pushPull     = 6 // a full member list; only sent on streams
@@ -29,54 +27,6 @@ const (
 	nackResponse = 11
 	withChecksum = 12
 )
-
-// usesShortPackets reports whether a release omits checksums and reduces pings to their sequence number. Later releases
-// send memberlist's packets unchanged.
-func usesShortPackets(program string) bool { return program == "0.1.0" || program == "0.2.0" }
-
-// Replicates reports whether a release takes part in the replicated log. Earlier ones drop a whole packet that has a user
-// message in it, and refuse a push/pull with user state.
-func Replicates(program string) bool {
-	return program == caucus.Version || caucus.CompareVersions(program, "0.8.0") >= 0 // the first test is for speed
-}
-
-// withoutUserMessages returns a packet with only memberlist's own messages, or nil if none is left.
-func withoutUserMessages(packet []byte) []byte {
-	isUserMessage := func(message []byte) bool { return message[0] == userMessage }
-	messages := split(packet)
-	if !slices.ContainsFunc(messages, isUserMessage) {
-		return packet
-	}
-	messages = slices.DeleteFunc(messages, isUserMessage)
-	if len(messages) == 0 {
-		return nil
-	}
-	header := []byte{compound, byte(len(messages))}
-	for _, message := range messages {
-		header = binary.BigEndian.AppendUint16(header, uint16(len(message)))
-	}
-	return append(header, slices.Concat(messages...)...)
-}
-
-// legacyStream removes the user state from a push/pull, which memberlist writes in one piece.
-type legacyStream struct{ net.Conn }
-
-func (s legacyStream) Write(message []byte) (int, error) {
-	if len(message) == 0 || message[0] != pushPull {
-		return s.Conn.Write(message)
-	}
-	var head pushPullHeader
-	decoder := codec.NewDecoderBytes(message[1:], &codec.MsgpackHandle{})
-	if err := decoder.Decode(&head); err != nil {
-		return 0, err
-	}
-	nodes := message[1+decoder.NumBytesRead() : len(message)-head.UserStateLen]
-	head.UserStateLen = 0
-	if _, err := s.Conn.Write(append(encode(pushPull, head), nodes...)); err != nil {
-		return 0, err
-	}
-	return len(message), nil
-}
 
 func withoutChecksum(packet []byte) []byte {
 	if len(packet) > 5 && packet[0] == withChecksum {
@@ -89,28 +39,6 @@ func encode(kind byte, message any) []byte {
 	packet := bytes.NewBuffer([]byte{kind})
 	codec.NewEncoder(packet, &codec.MsgpackHandle{}).Encode(message)
 	return packet.Bytes()
-}
-
-// ping is memberlist's liveness probe.
-type ping struct {
-	SeqNo      uint32
-	SourceNode string
-}
-
-func shorten(packet []byte) []byte {
-	if packet = withoutChecksum(packet); packet[0] != pingType {
-		return packet
-	}
-	var p ping
-	codec.NewDecoderBytes(packet[1:], &codec.MsgpackHandle{}).Decode(&p)
-	return binary.BigEndian.AppendUint32([]byte{pingType}, p.SeqNo)
-}
-
-func lengthen(packet []byte, from identity.ID) []byte {
-	if len(packet) != 5 || packet[0] != pingType {
-		return packet
-	}
-	return encode(pingType, ping{binary.BigEndian.Uint32(packet[1:]), string(from)})
 }
 
 // Introduce tells the node to that this node is online, by sending it memberlist's "alive" message. A receiver that knows
@@ -133,7 +61,7 @@ type alive struct {
 }
 
 const (
-	MaxPacket    = 4 << 10 // bytes; all releases drop larger packets
+	MaxPacket    = 4 << 10 // bytes; larger packets are dropped
 	maxStream    = 1 << 20
 	maxNodes     = 1000
 	maxUserState = 1 << 10 // bytes of the replicated log in a push/pull

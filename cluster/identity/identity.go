@@ -22,7 +22,6 @@ import (
 	"fmt"
 	"io"
 	"math/big"
-	"slices"
 	"strconv"
 	"time"
 )
@@ -87,20 +86,15 @@ func (k *Key) ForTunnel() ed25519.PrivateKey {
 // Certificate returns a TLS certificate for this key, signed with a key derived from the team's token. In a handshake it
 // proves that the node owns its id, and that the signer knew the token. Dates are ignored, so wrong clocks do no harm.
 // serial must not be 0, and tells apart two running nodes with the same key. The certificate also carries the node's name,
-// its Caucus version (program) and, since 0.6.0, how often the team has replaced its token (number).
+// its Caucus version (program) and how often the team has replaced its token (number).
 func (k *Key) Certificate(token Token, number uint64, name, program string, serial uint32) (tls.Certificate, error) {
 	subject := pkix.Name{CommonName: name, Organization: []string{program}, SerialNumber: strconv.FormatUint(number, 10)}
-	subject.OrganizationalUnit = []string{catchUpMark}
+	// Without this unit, a caller of another protocol and token may hang up before it has proved its key. Then neither side
+	// would learn who must update.
+	subject.OrganizationalUnit = []string{"r"}
 	template := &x509.Certificate{SerialNumber: big.NewInt(int64(serial)), Subject: subject}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, k.private.Public(), token.signer())
 	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: k.private}, err
-}
-
-const catchUpMark = "r"
-
-// CatchesUp reports whether a certificate's node exchanges membership records if the tokens differ, as since 0.10.0.
-func CatchesUp(c *x509.Certificate) bool {
-	return slices.Contains(c.Subject.OrganizationalUnit, catchUpMark)
 }
 
 // ErrToken says that a certificate was made with another token.

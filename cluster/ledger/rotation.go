@@ -31,12 +31,12 @@ type Terms struct {
 	Number   uint64                 `json:"number"`
 	Stays    map[identity.ID]string `json:"stays"` // with their names
 	Removed  []identity.ID          `json:"removed"`
-	// WasOut says that the removed key had no right to the replaced token. Since 0.11.0.
+	// WasOut says that the removed key had no right to the replaced token.
 	WasOut bool `json:"was_out,omitempty"`
 	// Covers is set in a merge of concurrent removals, and has the tokens that those have made.
 	Covers []TokenID `json:"covers,omitempty"`
 
-	Statement   []byte `json:"statement,omitempty"`   // the removal as release 0.9.0 reads it; a merge has none
+	Statement   []byte `json:"statement,omitempty"`   // who removed whom, signed on its own; a merge has none
 	Seal        string `json:"seal"`                  // stands for the new token in a resignation
 	Resignation []byte `json:"resignation,omitempty"` // of the administrator who made the replaced token
 }

@@ -11,7 +11,7 @@ import (
 
 // topicStamp carries the stamp of the sender's newest record. A newcomer is in the audience of no earlier record, so
 // its clock could not learn from one. If it is behind them, its records would sort first, and full logs would refuse
-// them. Release 0.8.0 ignores the topic.
+// them.
 const topicStamp = "records/stamp"
 
 // maxStampLead is how far a stamp may be ahead of the local time. No wrong clock is further off, and without a limit

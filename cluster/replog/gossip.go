@@ -126,7 +126,7 @@ func (l *Log) reply(peer identity.ID, records []*Record) ([]byte, error) {
 }
 
 // push sends this node's new record to its first successors, and to the peers that gossip would miss. So the record survives a
-// crash of its author, and a small team has it at once, even if gossip goes mostly to releases that cannot use it.
+// crash of its author, and a small team has it at once.
 func (l *Log) push(r *Record) {
 	network, batch := l.config.Network, encodeBatch([]*Record{r})
 	toAll, successors := network.IsMetered(l.self), 0

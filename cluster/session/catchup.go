@@ -11,8 +11,8 @@ import (
 	"caucus/cluster/identity"
 )
 
-// Two nodes with different tokens get no session, but one may have missed a removal. If both certificates offer it, they
-// finish the TLS handshake, which proves their keys. The caller sends one message, gets one back, and hangs up.
+// Two nodes with different tokens get no session, but one may have missed a removal. So they finish the TLS
+// handshake, which proves their keys. The caller sends one message, gets one back, and hangs up.
 
 // Membership decides about peers beyond the token. Its methods IsLockedOut and Admits must not call the Manager.
 type Membership interface {
@@ -24,8 +24,10 @@ type Membership interface {
 	Offer(peer identity.ID) []byte
 	// Receive takes such a message, and reports whether both nodes have the same token now.
 	Receive(peer identity.ID, tokenNumber uint64, offer []byte) bool
-	// Mismatch is called instead for a dialled member with which no offers are exchanged.
-	Mismatch(peer identity.ID, tokenNumber uint64)
+	// Identified is called when a peer has proved its key, whatever its token. incompatible is nil if it has this protocol.
+	Identified(peer identity.ID, incompatible *VersionError)
+	// CannotRelay is called when a peer has asked for a relay to a node with which there is no session.
+	CannotRelay(from, to identity.ID)
 }
 
 const maxOfferBytes = 192 << 10
@@ -35,10 +37,10 @@ var errCaughtUp = errors.New("the team's token has just changed")
 // ErrNotAdmitted is returned for a peer that has this node's token, if Membership.Admits refuses it.
 var ErrNotAdmitted = errors.New("a removal has separated the two nodes")
 
-// CatchesUp reports whether a peer is connected, and its release exchanges offers.
-func (m *Manager) CatchesUp(peer identity.ID) bool {
-	s := m.session(peer)
-	return s != nil && s.catchesUp
+func (m *Manager) identified(peer identity.ID, incompatible *VersionError) {
+	if m.config.Membership != nil {
+		m.config.Membership.Identified(peer, incompatible)
+	}
 }
 
 func (m *Manager) isLockedOut() bool {
@@ -51,15 +53,15 @@ func (m *Manager) admits(s *session, peer identity.ID) bool {
 
 // canCatchUp reports whether to exchange offers with a peer whose certificate has another token.
 func (m *Manager) canCatchUp(s *session, peer identity.ID, theirs *x509.Certificate) bool {
-	if m.config.Membership == nil || s.joins || !identity.CatchesUp(theirs) {
+	if m.config.Membership == nil || s.joins {
 		return false
 	}
 	hasRotated := m.tokenNumber(s.token) > 0 || numberOf(theirs) > 0
 	return hasRotated && peer != "" && peer != m.self
 }
 
-// tokenNumber returns the number for this node's certificate. That of the decoy tells peers of any release that the
-// real token was replaced.
+// tokenNumber returns the number for this node's certificate. That of the decoy tells peers that the real token
+// was replaced.
 func (m *Manager) tokenNumber(token identity.Token) uint64 {
 	_, number := m.config.Folder.Token()
 	if token == m.decoy {
@@ -69,7 +71,7 @@ func (m *Manager) tokenNumber(token identity.Token) uint64 {
 }
 
 func numberOf(c *x509.Certificate) uint64 {
-	number, _ := strconv.ParseUint(c.Subject.SerialNumber, 10, 64) // 0 before release 0.6.0
+	number, _ := strconv.ParseUint(c.Subject.SerialNumber, 10, 64) // a certificate without one counts as 0
 	return number
 }
 

@@ -128,10 +128,12 @@ func (m *Manager) DialDirect(ctx context.Context, peer identity.ID) error {
 	for _, url := range m.config.URLs(peer) {
 		var met identity.ID
 		met, _, err = m.dial(ctx, url, &session{peer: peer, dialled: true})
-		if err == nil && met != peer {
+		_, isIncompatible := errors.AsType[VersionError](err)
+		if (err == nil || isIncompatible) && met != peer {
 			err = fmt.Errorf("another node responds at %s", url)
+			continue
 		}
-		if err == nil || errors.Is(err, ErrToken) { // the peer has answered, so its other URLs are no better
+		if err == nil || isIncompatible || errors.Is(err, ErrToken) { // the peer has answered, so its other URLs are no better
 			return err
 		}
 	}
@@ -162,7 +164,7 @@ func (m *Manager) connectVia(peer identity.ID) bool {
 }
 
 // relay reads a node id from the stream, opens a stream to that node, and copies bytes in both directions.
-func (m *Manager) relay(from net.Conn) {
+func (m *Manager) relay(asker identity.ID, from net.Conn) {
 	defer from.Close()
 	id := make([]byte, len(m.self))
 	if _, err := io.ReadFull(from, id); err != nil {
@@ -170,6 +172,9 @@ func (m *Manager) relay(from net.Conn) {
 	}
 	to, err := m.open(m.ctx, identity.ID(id), fromRelay)
 	if err != nil {
+		if m.config.Membership != nil {
+			m.config.Membership.CannotRelay(asker, identity.ID(id))
+		}
 		return
 	}
 	defer to.Close()

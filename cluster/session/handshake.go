@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"strconv"
 	"time"
 
 	"github.com/libp2p/go-yamux/v5"
@@ -18,6 +17,7 @@ import (
 
 	"caucus"
 	"caucus/cluster/identity"
+	"caucus/cluster/reach"
 )
 
 // Errors of a failed handshake.
@@ -46,6 +46,7 @@ const (
 
 // A VersionError reports that a peer has another protocol.
 type VersionError struct {
+	Peer   identity.ID
 	Name   string
 	Theirs string // the peer's version; "" if its certificate has none
 }
@@ -179,14 +180,9 @@ type cachedCert struct {
 }
 
 // tokenMismatch returns the error for a known member whose certificate was signed with a different token: ErrNewer if that
-// token has a higher sequence number than this node's, else ErrOlder. Releases before 0.6.0 send no number, and get ErrToken.
+// token has a higher sequence number than this node's, else ErrOlder.
 func (m *Manager) tokenMismatch(c *x509.Certificate) error {
-	_, own := m.config.Folder.Token()
-	theirs, err := strconv.ParseUint(c.Subject.SerialNumber, 10, 64)
-	switch {
-	case err != nil:
-		return ErrToken
-	case theirs > own:
+	if _, own := m.config.Folder.Token(); numberOf(c) > own {
 		return ErrNewer
 	}
 	return ErrOlder
@@ -217,13 +213,16 @@ func (m *Manager) secure(ctx context.Context, raw net.Conn, s *session) (*tls.Co
 	}
 	agreed := conn.ConnectionState().NegotiatedProtocol
 	if agreed != protocol && agreed != protocolDeflate {
-		return nil, VersionError{s.name, s.program}
+		incompatible := VersionError{Peer: s.peer, Name: reach.Printable(s.name, 64), Theirs: reach.Printable(s.program, 64)}
+		m.identified(s.peer, &incompatible)
+		return nil, incompatible
 	}
+	m.identified(s.peer, nil)
 	s.compresses = agreed == protocolDeflate
 	return conn, nil
 }
 
-// verify checks the peer's certificate, and stores its content in s.
+// verify checks the peer's certificate, and stores its content in s. The peer proves its key only afterwards.
 func (m *Manager) verify(s *session, theirs *x509.Certificate) error {
 	peer, process, err := identity.VerifyCertificate(theirs, s.token)
 	isUnexpected := s.peer != "" && s.peer != peer
@@ -246,16 +245,12 @@ func (m *Manager) verify(s *session, theirs *x509.Certificate) error {
 		return ErrNotAdmitted
 	}
 	if s.mismatch != nil && !m.canCatchUp(s, peer, theirs) {
-		if s.dialled && peer == s.peer && m.config.Membership != nil {
-			m.config.Membership.Mismatch(peer, numberOf(theirs))
-		}
 		return s.mismatch
 	}
 	s.peer = peer
 	s.process = process
 	s.name = theirs.Subject.CommonName
 	s.number = numberOf(theirs)
-	s.catchesUp = identity.CatchesUp(theirs)
 	if len(theirs.Subject.Organization) > 0 {
 		s.program = theirs.Subject.Organization[0]
 	}

@@ -21,6 +21,8 @@ import (
 // openMembership admits everybody, and has an offer that must not reach another protocol.
 type openMembership struct{ session.Membership }
 
+func (openMembership) Identified(identity.ID, *session.VersionError) {}
+
 func (openMembership) IsLockedOut() bool        { return false }
 func (openMembership) Admits(identity.ID) bool  { return true }
 func (openMembership) Offer(identity.ID) []byte { return []byte("the next token") }

@@ -31,6 +31,15 @@ func confirmRemoval(ctx context.Context, c *api.Client, nameOrID string, options
 			say("%s handed out your table. Removing this member ends the lesson for the whole class.", m.Name)
 		}
 	}
+	var incompatible []string
+	for _, m := range team.IncompatibleMembers() {
+		if m.Name != nameOrID && !strings.HasPrefix(m.ID, nameOrID) {
+			incompatible = append(incompatible, m.Name)
+		}
+	}
+	if incompatible != nil {
+		fmt.Fprintln(os.Stderr, outOfReach(incompatible, nameOrID))
+	}
 	defer exitOnInterrupt(ctx)()
 	input := bufio.NewReader(os.Stdin)
 	options.Shown = append([]api.MemberKey{}, team.Keepable...)

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -47,9 +48,10 @@ func memberTable(team api.Members) [][]string {
 		header[2] = "SCORE" // the cells of a regressor name their metric
 	}
 	hasOtherVersion := func(m api.Member) bool { return m.Program != "" && m.Program != team.Members[0].Program }
-	showsVersions := slices.ContainsFunc(team.Members, hasOtherVersion)
+	members := slices.Concat(team.Members, slices.DeleteFunc(slices.Clone(team.Absent), isNotRunning))
+	showsVersions := slices.ContainsFunc(members, hasOtherVersion)
 	rows := [][]string{header}
-	for _, m := range team.Members {
+	for _, m := range members {
 		score, interval := describe.MemberScore(m)
 		state := memberState(m)
 		if m.ID == team.Self {
@@ -64,8 +66,13 @@ func memberTable(team api.Members) [][]string {
 	return withoutEmptyColumns(rows)
 }
 
+// isNotRunning reports whether one of Members.Absent is missing for no other reason.
+func isNotRunning(absent api.Member) bool { return absent.Incompatible == "" }
+
+var incompatibleStates = map[string]string{api.Older: "must update", api.Newer: "newer version"}
+
 func memberState(m api.Member) string {
-	state := m.State
+	state := cmp.Or(incompatibleStates[m.Incompatible], m.State)
 	switch {
 	case m.FromFile:
 		state = "from a file"
@@ -73,8 +80,8 @@ func memberState(m api.Member) string {
 		state = "down"
 	case m.State != api.Offline || m.LentAnswers > 0:
 	case !m.Copy.IsZero():
-		state = "offline, its lent model votes"
-	case !m.Since.IsZero():
+		state += ", its lent model votes"
+	case !m.Since.IsZero() && m.Incompatible == "":
 		state += " since " + api.TimeOrDay(m.Since)
 	}
 	if m.LentAnswers > 0 {
@@ -103,7 +110,9 @@ func scoreLegend(members []api.Member) string {
 func showAbsent(team api.Members) {
 	var names []string
 	for _, m := range team.Absent {
-		names = append(names, m.Name)
+		if isNotRunning(m) {
+			names = append(names, m.Name)
+		}
 	}
 	if names != nil {
 		say("Also in the team, but not running: %s", strings.Join(names, ", "))
@@ -131,6 +140,9 @@ func showMemberNotes(team api.Members) {
 		if m.Down && !m.FromFile && m.Reason != "" {
 			fmt.Println(clean(m.Name + " is down: " + m.Reason))
 		}
+	}
+	for _, m := range team.IncompatibleMembers() {
+		fmt.Println(clean(m.Reason + "."))
 	}
 	show(append(describe.MemberNotes(team), describe.FindingNotes(team.Differences)...)...)
 	show(team.NoteList()...)

@@ -50,11 +50,21 @@ func showRemoved(r api.Removed) {
 		fmt.Printf("\n%s To do so, start your node without it in --with.\n", clean(r.Note))
 	}
 	if len(r.Kept) > 0 {
-		fmt.Printf("\nThese get it when they return, with Caucus 0.10.0 or later: %s\n", clean(strings.Join(r.Kept, ", ")))
+		fmt.Printf("\nThese get it when they return: %s\n", clean(strings.Join(r.Kept, ", ")))
 	}
 	if len(r.Unconfirmed) > 0 {
 		fmt.Printf("\nSend it to those who were not reached: %s\n", clean(strings.Join(r.Unconfirmed, ", ")))
 	}
+	if len(r.Incompatible) > 0 {
+		fmt.Printf("\n%s\n", outOfReach(r.Incompatible, r.Name))
+	}
+}
+
+// outOfReach warns that a removal misses the members with another protocol.
+func outOfReach(names []string, removed string) string {
+	const text = "The removal does not reach members with an incompatible version: %s\n" +
+		"Until they have the same version as this node, they may still serve %s, and cannot use the new link."
+	return fmt.Sprintf(text, clean(strings.Join(names, ", ")), clean(removed))
 }
 
 func showRetired(r api.Removed) {

@@ -7,29 +7,30 @@ type EventKind string
 
 // The kinds of events that change a node or its team.
 const (
-	EventStart       EventKind = "start"
-	EventStop        EventKind = "stop" // this node is shutting down gracefully
-	EventJoin        EventKind = "join"
-	EventRecovery    EventKind = "recovery"    // a known member is online again
-	EventFailure     EventKind = "failure"     // a member has gone offline without a goodbye
-	EventShutdown    EventKind = "shutdown"    // a member has said goodbye
-	EventNewModel    EventKind = "new-model"   // a member has come back with another model
-	EventLeave       EventKind = "leave"       // a member is no longer in this node's team
-	EventRemoval     EventKind = "removal"     // Peer has removed Member
-	EventRefusal     EventKind = "refusal"     // Peer tried to remove Member, but is not the administrator
-	EventResignation EventKind = "resignation" // the administrator has left
-	EventNotJoined   EventKind = "not-joined"
-	EventPassword    EventKind = "password" // the node's password was rotated
-	EventURL         EventKind = "url"
-	EventTunnel      EventKind = "tunnel" // the node's tunnel is not open
-	EventModelDown   EventKind = "model-down"
-	EventModelUp     EventKind = "model-up"
-	EventMuted       EventKind = "muted"
-	EventUnmuted     EventKind = "unmuted"
-	EventNotLent     EventKind = "not-lent"
-	EventMismatch    EventKind = "mismatch" // the tables of Members differ
-	EventCutOff      EventKind = "cut-off"  // requests have outlasted the drain timeout
-	EventNote        EventKind = "note"     // a warning that only has a text
+	EventStart        EventKind = "start"
+	EventStop         EventKind = "stop" // this node is shutting down gracefully
+	EventJoin         EventKind = "join"
+	EventRecovery     EventKind = "recovery"     // a known member is online again
+	EventFailure      EventKind = "failure"      // a member has gone offline without a goodbye
+	EventShutdown     EventKind = "shutdown"     // a member has said goodbye
+	EventNewModel     EventKind = "new-model"    // a member has come back with another model
+	EventLeave        EventKind = "leave"        // a member is no longer in this node's team
+	EventRemoval      EventKind = "removal"      // Peer has removed Member
+	EventRefusal      EventKind = "refusal"      // Peer tried to remove Member, but is not the administrator
+	EventResignation  EventKind = "resignation"  // the administrator has left
+	EventIncompatible EventKind = "incompatible" // a member has another protocol; Detail says who must update
+	EventNotJoined    EventKind = "not-joined"
+	EventPassword     EventKind = "password" // the node's password was rotated
+	EventURL          EventKind = "url"
+	EventTunnel       EventKind = "tunnel" // the node's tunnel is not open
+	EventModelDown    EventKind = "model-down"
+	EventModelUp      EventKind = "model-up"
+	EventMuted        EventKind = "muted"
+	EventUnmuted      EventKind = "unmuted"
+	EventNotLent      EventKind = "not-lent"
+	EventMismatch     EventKind = "mismatch" // the tables of Members differ
+	EventCutOff       EventKind = "cut-off"  // requests have outlasted the drain timeout
+	EventNote         EventKind = "note"     // a warning that only has a text
 )
 
 // The kinds of events that ordinary use causes.
@@ -74,8 +75,8 @@ type Event struct {
 	Members []string       `json:"members,omitempty" description:"the members of a mismatch"`
 	Weights []WeightChange `json:"weights,omitempty" description:"the mean weight of each voter"`
 
-	Before ModelSummary `json:"before,omitzero" description:"new-model: the member's previous model (since 0.10.0)"`
-	After  ModelSummary `json:"after,omitzero" description:"new-model: its model now (since 0.10.0)"`
+	Before ModelSummary `json:"before,omitzero" description:"new-model: the member's previous model"`
+	After  ModelSummary `json:"after,omitzero" description:"new-model: its model now"`
 }
 
 // A ModelSummary has the type and the score on a member's model card.

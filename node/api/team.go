@@ -14,6 +14,12 @@ const (
 	OtherTask = "other task" // the member predicts something else, so it does not vote here
 )
 
+// Values of Member.Incompatible.
+const (
+	Older = "older" // the member must update
+	Newer = "newer" // this node must update
+)
+
 // Members is the reply of GET /members.
 type Members struct {
 	Self       string   `json:"self" description:"id of this node"`
@@ -23,30 +29,35 @@ type Members struct {
 
 	InvitationNote string `json:"invitation_note,omitempty" description:"what teammates should know before they use the invitation"`
 
-	NewTable      string `json:"new_table,omitempty" description:"a notice to restart, because a teammate hands out a new training table (since 0.6.0)"`
-	TunnelProblem string `json:"tunnel_problem,omitempty" description:"why this node's tunnel is not open (since 0.6.0)"`
-	JoinProblem   string `json:"join_problem,omitempty" description:"why this node has not joined its team (since 0.6.0)"`
-	LeaveNote     string `json:"leave_note,omitempty" description:"in the reply of POST /leave: what the old team keeps (since 0.7.0)"`
+	NewTable      string `json:"new_table,omitempty" description:"a notice to restart, because a teammate hands out a new training table"`
+	TunnelProblem string `json:"tunnel_problem,omitempty" description:"why this node's tunnel is not open"`
+	JoinProblem   string `json:"join_problem,omitempty" description:"why this node has not joined its team"`
+	LeaveNote     string `json:"leave_note,omitempty" description:"in the reply of POST /leave: what the old team keeps"`
 
-	Teacher      string `json:"teacher,omitempty" description:"id of the member whose handed-out table this node is trained on (since 0.8.0)"`
-	LinkOutdated bool   `json:"link_outdated,omitempty" description:"the team has a new join link: this node was removed, or missed a removal (since 0.8.0)"`
+	Teacher      string `json:"teacher,omitempty" description:"id of the member whose handed-out table this node is trained on"`
+	LinkOutdated bool   `json:"link_outdated,omitempty" description:"the team has a new join link: this node was removed, or missed a removal"`
 
 	Differences []Difference `json:"differences,omitempty" description:"likely mismatches between the members' tables"`
 
 	Advice []advice.Advice `json:"advice,omitempty" description:"The advice in join_problem, tunnel_problem and the node's notes, for clients that word it themselves."`
-	Absent []Member        `json:"absent,omitempty" description:"Teammates that members omits: they shut down, or have been offline for over ten minutes. Since 0.8.0."`
+	Absent []Member        `json:"absent,omitempty" description:"Teammates that members omits: they shut down, or have been offline for over ten minutes."`
 
-	Admin      *Admin    `json:"admin,omitempty" description:"the only member whose removals count; absent if all are equal (since 0.9.0)"`
-	AdminNotes []string  `json:"admin_notes,omitempty" description:"warnings about members that may obey other removals (since 0.9.0)"`
-	RemovedBy  string    `json:"removed_by,omitempty" description:"name of the member that has removed this node, if it was told (since 0.9.0)"`
-	Removals   []Removal `json:"removals,omitempty" description:"the removals of the last day, the newest first (since 0.9.0)"`
+	Admin      *Admin    `json:"admin,omitempty" description:"the only member whose removals count; absent if all are equal"`
+	AdminNotes []string  `json:"admin_notes,omitempty" description:"warnings about members that may obey other removals"`
+	RemovedBy  string    `json:"removed_by,omitempty" description:"name of the member that has removed this node, if it was told"`
+	Removals   []Removal `json:"removals,omitempty" description:"the removals of the last day, the newest first"`
 
-	Keepable []MemberKey `json:"keepable,omitempty" description:"the offline members that a removal with keep_offline keeps (since 0.10.0)"`
+	Keepable []MemberKey `json:"keepable,omitempty" description:"the offline members that a removal with keep_offline keeps"`
 
-	TeamTask    *TeamTask `json:"team_task,omitempty" description:"what teammates predict, if this node is trained on Iris and they are not (since 0.10.0)"`
-	MembersOnly bool      `json:"members_only,omitempty" description:"this node or a teammate gives no vote to clients without the password (since 0.10.0)"`
+	TeamTask    *TeamTask `json:"team_task,omitempty" description:"what teammates predict, if this node is trained on Iris and they are not"`
+	MembersOnly bool      `json:"members_only,omitempty" description:"this node or a teammate gives no vote to clients without the password"`
 
 	Noted // about the team as a whole
+}
+
+// IncompatibleMembers returns those of Members and Absent that have another protocol.
+func (t Members) IncompatibleMembers() []Member {
+	return slices.DeleteFunc(slices.Concat(t.Members, t.Absent), func(m Member) bool { return m.Incompatible == "" })
 }
 
 // A MemberKey identifies a member.
@@ -57,9 +68,9 @@ type MemberKey struct {
 
 // RemoveOptions is the optional body of POST /members/{name}/remove.
 type RemoveOptions struct {
-	KeepOffline bool `json:"keep_offline,omitempty" description:"offline members get the new token when they return (since 0.10.0)"`
+	KeepOffline bool `json:"keep_offline,omitempty" description:"offline members get the new token when they return"`
 
-	Shown []MemberKey `json:"shown,omitzero" description:"the list keepable that the user has agreed to; teammates can then add nobody to it (since 0.11.0)"`
+	Shown []MemberKey `json:"shown,omitzero" description:"the list keepable that the user has agreed to; teammates can then add nobody to it"`
 }
 
 // Admin is a team's administrator, as a node has pinned it.
@@ -86,12 +97,12 @@ type Member struct {
 	URL      string    `json:"url" description:"base URL of its HTTP API"`
 	Via      string    `json:"via,omitempty" description:"the member that relays messages to it, if there is no direct connection"`
 	State    string    `json:"state" enum:"online,offline,other task" description:"other task: the member predicts something else, so it does not vote here"`
-	Down     bool      `json:"down,omitempty" description:"the node is online, but its model server does not respond (since 0.8.0)"`
-	Reason   string    `json:"reason,omitempty" description:"why an online member cannot vote"`
+	Down     bool      `json:"down,omitempty" description:"the node is online, but its model server does not respond"`
+	Reason   string    `json:"reason,omitempty" description:"why a running member cannot vote"`
 	Since    time.Time `json:"since" description:"when the member went online or offline"`
 	Accuracy float64   `json:"accuracy,omitempty" description:"held-out accuracy that the member reports on its own data, from 0 to 1"`
 	Balanced float64   `json:"balanced_accuracy,omitempty" description:"its balanced accuracy: the mean recall over all classes"`
-	Range    []float64 `json:"accuracy_range,omitempty" description:"95% CI of the accuracy; before 0.9.0, only if it is wider than 5 points either way"`
+	Range    []float64 `json:"accuracy_range,omitempty" description:"95% CI of the accuracy"`
 	Later    *ml.Later `json:"later,omitempty" description:"its score in a time-based split, if clearly worse"`
 	Facts    *ml.Facts `json:"facts,omitempty" description:"its baseline score, feature importances and other diagnostics"`
 	Error    float64   `json:"error,omitempty" description:"regression: held-out MAE that the member reports on its own data"`
@@ -102,14 +113,16 @@ type Member struct {
 	Noted
 	MS float64 `json:"ms,omitempty" description:"latency of its last vote in milliseconds"`
 
-	FromFile    bool `json:"from_file,omitempty" description:"its model comes from an exported model file (--with); the state is then offline (since 0.7.0)"`
-	LentAnswers int  `json:"lent_answers,omitempty" description:"it lends no model, but predictions for this many rows (since 0.7.0)"`
+	Incompatible string `json:"incompatible,omitempty" enum:"older,newer" description:"its version has another protocol, so it cannot connect; the state is then offline, and reason says who must update"`
 
-	Labelled *LabelledScore `json:"labelled_score,omitempty" description:"its score on the labelled rows of this node, if it reports no score of its own (since 0.9.0)"`
+	FromFile    bool `json:"from_file,omitempty" description:"its model comes from an exported model file (--with); the state is then offline"`
+	LentAnswers int  `json:"lent_answers,omitempty" description:"it lends no model, but predictions for this many rows"`
 
-	Ref         string `json:"ref,omitempty" description:"the name or id that means only this member in the settings weights and trust (since 0.10.0)"`
-	WeightEntry string `json:"weight_entry,omitempty" description:"the name in the setting weights that covers it, possibly a former one (since 0.10.0)"`
-	TrustEntry  string `json:"trust_entry,omitempty" description:"the entry of the setting trust that covers it, possibly me or members (since 0.10.0)"`
+	Labelled *LabelledScore `json:"labelled_score,omitempty" description:"its score on the labelled rows of this node, if it reports no score of its own"`
+
+	Ref         string `json:"ref,omitempty" description:"the name or id that means only this member in the settings weights and trust"`
+	WeightEntry string `json:"weight_entry,omitempty" description:"the name in the setting weights that covers it, possibly a former one"`
+	TrustEntry  string `json:"trust_entry,omitempty" description:"the entry of the setting trust that covers it, possibly me or members"`
 }
 
 // ReportsScore reports whether the member's model card has an accuracy or an MAE.
@@ -131,14 +144,14 @@ type Card struct {
 	For      string `json:"for,omitempty" enum:"me,anyone" description:"the node's default for the option for"`
 	Here     bool   `json:"here,omitempty" description:"the node predicts locally, and never sends inputs to peers"`
 	Choice   bool   `json:"choice,omitempty" description:"predictions depend on the option for, so a client should offer it"`
-	Role     string `json:"role,omitempty" enum:"teacher,student" description:"teacher if this node hands out a table, student if it got one (since 0.7.0)"`
-	External bool   `json:"external,omitempty" description:"a voter is a model server or language model, so each row may cost a request (since 0.8.0)"`
-	ID       string `json:"id_column,omitempty" description:"the column by which rows are matched with teammates (--id, since 0.8.0)"`
-	Columnar bool   `json:"columnar,omitempty" description:"POST /consensus also takes the Python package's binary tables (since 0.9.0)"`
+	Role     string `json:"role,omitempty" enum:"teacher,student" description:"teacher if this node hands out a table, student if it got one"`
+	External bool   `json:"external,omitempty" description:"a voter is a model server or language model, so each row may cost a request"`
+	ID       string `json:"id_column,omitempty" description:"the column by which rows are matched with teammates (--id)"`
+	Columnar bool   `json:"columnar,omitempty" description:"POST /consensus also takes the Python package's binary tables"`
 
-	ColumnarTable bool `json:"columnar_table,omitempty" description:"POST /consensus/table also takes the CLI's binary tables (since 0.10.0)"`
+	ColumnarTable bool `json:"columnar_table,omitempty" description:"POST /consensus/table also takes the CLI's binary tables"`
 
-	OwnNames ml.Spelling `json:"own_names,omitzero" description:"for Iris, the names in this node's table that differ from target and classes (since 0.11.0)"`
+	OwnNames ml.Spelling `json:"own_names,omitzero" description:"for Iris, the names in this node's table that differ from target and classes"`
 
 	ml.Card
 	Classes []string    `json:"classes" description:"the classes of all members; the prediction of /consensus is an index into this list"`
@@ -158,7 +171,9 @@ type Removed struct {
 	Invitation  string   `json:"invitation" description:"the new arguments of caucus serve with which teammates join"`
 	Note        string   `json:"note,omitempty" description:"set if the member's model still votes here, because it was loaded with --with"`
 
-	Kept []string `json:"kept,omitempty" description:"offline members that get the new token when they return, if they run 0.10.0 or later (since 0.10.0)"`
+	Kept []string `json:"kept,omitempty" description:"offline members that get the new token when they return"`
+
+	Incompatible []string `json:"incompatible,omitempty" description:"members with another protocol: until the versions fit, they may still serve the removed member, and cannot take the new token"`
 }
 
 // Finding is one line of GET /doctor.
@@ -177,7 +192,7 @@ type Phone struct {
 
 // NewKind suggests a model type for a new member: of four good types, the one that the team uses least.
 func NewKind(members []Member) string {
-	good := []string{"randforest", "boost", "auto", "linear"} // ties go to the first two, which older releases support
+	good := []string{"randforest", "boost", "auto", "linear"} // ties go to the first two
 	uses := map[string]int{}
 	for _, m := range members {
 		uses[m.Model]++

@@ -32,29 +32,30 @@ const (
 
 // kinds has the level and the wording of every event.
 var kinds = map[api.EventKind]kind{
-	api.EventStart:       {level: info, message: "node started", verb: "started"},
-	api.EventStop:        {level: info, message: "node stopping", text: says("this node is shutting down")},
-	api.EventJoin:        {level: info, message: "member joined", verb: "joined"},
-	api.EventRecovery:    {level: info, message: "member joined", verb: "reconnected"},
-	api.EventFailure:     {level: warn, message: "member unreachable", verb: "stopped responding"},
-	api.EventShutdown:    {level: info, message: "member left", verb: "shut down"},
-	api.EventNewModel:    {level: info, message: "model changed", text: describeNewModel},
-	api.EventLeave:       {level: info, message: "member left", text: about("%s is no longer in this node's team")},
-	api.EventRemoval:     {level: info, message: "a member was removed", text: describeRemoval},
-	api.EventRefusal:     {level: warn, message: "a removal was refused", text: describeRefusal},
-	api.EventResignation: {level: info, message: "administrator left", text: says(resigned)},
-	api.EventNotJoined:   {level: warn, message: "not joined", text: because("NOT joined: %s")},
-	api.EventPassword:    {level: info, message: "password rotated", text: says("this node has a new password")},
-	api.EventURL:         {level: info, message: "public URL changed", text: describeURL},
-	api.EventTunnel:      {level: warn, message: "tunnel not open", text: because("the tunnel is NOT open: %s")},
-	api.EventModelDown:   {level: warn, message: "model server down", text: about("the model server of %s is down")},
-	api.EventModelUp:     {level: info, message: "model server up", text: about("the model server of %s is up again")},
-	api.EventMuted:       {level: warn, message: "member muted", text: about(muted)},
-	api.EventUnmuted:     {level: info, message: "member unmuted", text: about("%s is no longer muted")},
-	api.EventNotLent:     {level: warn, message: "lending refused", text: because("%s")},
-	api.EventMismatch:    {level: warn, message: mismatch, text: describeMismatch},
-	api.EventCutOff:      {level: warn, message: cutOff, text: because("requests were cut off after %s (--drain-timeout)")},
-	api.EventNote:        {level: warn, text: because("%s")},
+	api.EventStart:        {level: info, message: "node started", verb: "started"},
+	api.EventStop:         {level: info, message: "node stopping", text: says("this node is shutting down")},
+	api.EventJoin:         {level: info, message: "member joined", verb: "joined"},
+	api.EventRecovery:     {level: info, message: "member joined", verb: "reconnected"},
+	api.EventFailure:      {level: warn, message: "member unreachable", verb: "stopped responding"},
+	api.EventShutdown:     {level: info, message: "member left", verb: "shut down"},
+	api.EventNewModel:     {level: info, message: "model changed", text: describeNewModel},
+	api.EventLeave:        {level: info, message: "member left", text: about("%s is no longer in this node's team")},
+	api.EventRemoval:      {level: info, message: "a member was removed", text: describeRemoval},
+	api.EventRefusal:      {level: warn, message: "a removal was refused", text: describeRefusal},
+	api.EventResignation:  {level: info, message: "administrator left", text: says(resigned)},
+	api.EventIncompatible: {level: warn, message: "member has an incompatible version", text: because("%s")},
+	api.EventNotJoined:    {level: warn, message: "not joined", text: because("NOT joined: %s")},
+	api.EventPassword:     {level: info, message: "password rotated", text: says("this node has a new password")},
+	api.EventURL:          {level: info, message: "public URL changed", text: describeURL},
+	api.EventTunnel:       {level: warn, message: "tunnel not open", text: because("the tunnel is NOT open: %s")},
+	api.EventModelDown:    {level: warn, message: "model server down", text: about("the model server of %s is down")},
+	api.EventModelUp:      {level: info, message: "model server up", text: about("the model server of %s is up again")},
+	api.EventMuted:        {level: warn, message: "member muted", text: about(muted)},
+	api.EventUnmuted:      {level: info, message: "member unmuted", text: about("%s is no longer muted")},
+	api.EventNotLent:      {level: warn, message: "lending refused", text: because("%s")},
+	api.EventMismatch:     {level: warn, message: mismatch, text: describeMismatch},
+	api.EventCutOff:       {level: warn, message: cutOff, text: because("requests were cut off after %s (--drain-timeout)")},
+	api.EventNote:         {level: warn, text: because("%s")},
 
 	api.EventVote:       {level: debug, message: "vote", text: describeVote},
 	api.EventPrediction: {level: debug, message: "prediction", text: describePrediction},
@@ -139,8 +140,8 @@ func describeModel(m api.ModelSummary) string {
 	return m.Model
 }
 
-// remover names who removed a member. Releases before 0.9.0 do not sign a removal, so a forwarded one has no name.
-func remover(e api.Event) string { return cmp.Or(e.Peer, "a member with an earlier release") }
+// remover names who removed a member. A stored removal may lack that name.
+func remover(e api.Event) string { return cmp.Or(e.Peer, "a member") }
 
 func describeRemoval(e api.Event) string { return remover(e) + " removed " + e.Member }
 

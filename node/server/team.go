@@ -51,7 +51,11 @@ func keepOf(options api.RemoveOptions) cluster.Keep {
 
 func (s *Server) remove(c *gin.Context) (any, error) {
 	var options api.RemoveOptions
-	_ = DecodeJSON(c, &options) // clients of earlier releases may send any body, or none
+	if c.Request.ContentLength != 0 {
+		if err := DecodeJSON(c, &options); err != nil {
+			return nil, err
+		}
+	}
 	before := s.Team.CurrentView()
 	for _, m := range before.Members {
 		if m.Name == c.Param("name") && m.IsMailed() && !s.Team.Cluster.IsKnownMember(m.ID) {
@@ -74,6 +78,9 @@ func (s *Server) remove(c *gin.Context) (any, error) {
 	s.forget(string(removed.ID))
 	s.Team.Refresh()
 	reply := api.Removed{Name: removed.Name, Unconfirmed: unconfirmed, Invitation: s.Members(c.Request.Context()).Invitation}
+	for _, m := range s.Team.Cluster.Incompatible() {
+		reply.Incompatible = append(reply.Incompatible, m.Name)
+	}
 	if options.KeepOffline {
 		s.addKept(&reply, removed.ID, options.Shown)
 	}
@@ -128,7 +135,7 @@ func (s *Server) leave(c *gin.Context) (any, error) {
 		notes = append(notes, sayGoodbye(c.Request.Context()))
 	}
 	if s.Team.Cluster.IsResignationLost() {
-		notes = append(notes, "No member with release 0.9.0 or later was online, so they still take this node for their "+
+		notes = append(notes, "No member was connected, so they still take this node for their "+
 			"administrator, and nobody can remove. To tell them, join by a member's link, and leave again.")
 	}
 	if err := s.Team.Cluster.Leave(); err != nil {

@@ -112,6 +112,8 @@ func whoUpdates(self, m api.Member) string {
 	switch order := caucus.CompareVersions(m.Program, self.Program); {
 	case m.Program == "" || self.Program == "" || order == 0: // a version is unknown, or both are equivalent
 		return ""
+	case m.Incompatible != "": // its reason says so
+		return ""
 	case order > 0:
 		return fmt.Sprintf("this node has version %s, and %s has %s: update this one", self.Program, m.Name, m.Program)
 	default:
@@ -134,7 +136,7 @@ func FindingNotes(differences []api.Difference) (notes note.List) {
 	return notes
 }
 
-// JoinCommand returns the command that teammates run to join. It uses "serve --join", which older releases understand too.
+// JoinCommand returns the command that teammates run to join.
 func JoinCommand(invitation string) string {
 	program := "caucus"
 	if terminal.Program() == terminal.GoRun { // started by "go run", so a plain "caucus" may not work in the user's second terminal

@@ -1,8 +1,8 @@
 // The table of the tab "Team". A row opens to show the details of its member.
 import { mayRemove } from "./admin.js";
-import { count, el, fill, keepNames, percent, rowCount, sentence, task, timeOrDay, whole } from "./dom.js";
+import { banner, count, el, fill, keepNames, percent, rowCount, sentence, task, timeOrDay, warnings, whole } from "./dom.js";
 import { baselineName, factLines, scoreFormat } from "./facts.js";
-import { showNetwork } from "./network.js";
+import { showNetwork, versionStatus } from "./network.js";
 import { remove } from "./remove.js";
 import { term } from "./terms.js";
 import { showWeighting } from "./weighting.js";
@@ -22,6 +22,7 @@ import { showWeighting } from "./weighting.js";
  * @property {string} [weight_entry]
  * @property {string} [trust_entry]
  * @property {string} [reason]
+ * @property {"older" | "newer"} [incompatible]
  * @property {string} [asks]
  * @property {string} [copy]
  * @property {string} [copy_of]
@@ -92,6 +93,7 @@ function draw() {
   showWeighting(all);
   showNetwork(all.map((m) => ({ ...m, weight: canVote(m) ? weights.get(m.id) : undefined, isMuted: muted.has(m.id) })));
   fill("members-online", online);
+  fill("incompatible", banner(warnings(all.flatMap((m) => (m.incompatible && m.reason ? [m.reason] : [])))));
   teamSize.textContent = all.length > 1 ? online : "No teammates yet";
   fill("members", el("table", { "aria-labelledby": "members-title" },
     el("thead", null, el("tr", null, heads.map((head) => el("th", { scope: "col" }, term(head))))),
@@ -148,7 +150,7 @@ function labelledScore({ labelled_score: score }, format) {
 }
 
 /** @param {Member} m */
-const status = (m) => (m.from_file ? "from a file" : m.down ? "down" : m.state);
+const status = (m) => (m.from_file ? "from a file" : m.down ? "down" : versionStatus(m) ?? m.state);
 
 /**
  * lastSeen shows no time if it is midnight in UTC: after a restart, a node knows only the day.

@@ -163,13 +163,19 @@ function drawPeer(m, { x, y, side, width, lift }) {
 }
 
 /**
+ * versionStatus returns the status of a member with another protocol, and otherwise undefined.
+ * @param {{incompatible?: "older" | "newer"}} m
+ */
+export const versionStatus = ({ incompatible }) => incompatible && { older: "must update", newer: "newer version" }[incompatible];
+
+/**
  * condition returns the class of a member's dot, and a word for it unless all is well.
  * @param {Peer} m
  * @returns {[string, string?]}
  */
 function condition(m) {
   if (m.from_file) return ["is-offline", "from a file"];
-  if (m.state === "offline") return ["is-offline", "offline"];
+  if (m.state === "offline") return ["is-offline", versionStatus(m) ?? "offline"];
   if (m.down) return ["is-down", "down"];
   if (m.isMuted) return ["is-muted", "muted"];
   return m.state === "online" ? ["is-online"] : ["is-muted", m.state];
