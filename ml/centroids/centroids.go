@@ -26,30 +26,27 @@ type Set struct {
 	Means   [][]float64 `json:"means"`             // feature means of each group, in column order
 	Cycles  []Cycle     `json:"cycles,omitempty"`
 
-	ByPersons bool `json:"by_persons,omitempty"` // each group has enough persons, and not only rows; since 0.9.0
+	ByPersons bool `json:"by_persons,omitempty"` // each group has enough persons, and not only rows
 
 	// The fields below are set only on the node that owns the table.
 	minRows int
 	groupOf map[int]int // the group of each row
-	exact   [][]float64 // for SameTable: Means as releases before 0.4.0 compute them, from unredacted columns
-	plain   [][]float64 // for SameTable: Means as release 0.4.0 computes them, even from very few values
 
-	unmasked *Set // for SameTable: the set as built before 0.6.0, with rare categories and regardless of persons; or nil
+	// variants has Rows and Means as the cards in old packs and lent models have them for the same table. Such a card
+	// cannot be computed anew, since its table is not stored. Variants reveal more than Means, and are never sent.
+	variants []*Set
 }
 
-// SameTable reports whether two sets summarise the same table. Releases before 0.6.0 compute the means differently. A set
-// from such a release can still match this node's own set, which also holds the means as those releases compute them.
+// SameTable reports whether two sets summarise the same table. Either may be nil.
 func (s *Set) SameTable(other *Set) bool {
-	return s != nil && other != nil && (s.sameGroups(other) || s.sameGroups(other.unmasked) || other.sameGroups(s.unmasked))
-}
-
-func (s *Set) sameGroups(other *Set) bool {
-	if other == nil || !slices.Equal(s.Rows, other.Rows) {
+	if s == nil || other == nil {
 		return false
 	}
-	same := func(a, b [][]float64) bool { return slices.EqualFunc(a, b, slices.Equal) }
-	matchesOldRelease := func(own, its *Set) bool { return same(own.exact, its.Means) || same(own.plain, its.Means) }
-	return same(s.Means, other.Means) || matchesOldRelease(s, other) || matchesOldRelease(other, s)
+	return s.equals(other) || slices.ContainsFunc(s.variants, other.equals) || slices.ContainsFunc(other.variants, s.equals)
+}
+
+func (s *Set) equals(other *Set) bool {
+	return slices.Equal(s.Rows, other.Rows) && slices.EqualFunc(s.Means, other.Means, slices.Equal)
 }
 
 // ClusterOf returns the group into which a row was put. It returns -1 for the groups of another node, and for

@@ -105,7 +105,6 @@ func read(t *testing.T, file string, o dataset.Options) *dataset.Dataset {
 	return table
 }
 
-// Releases before 0.4.0 have means in the exact range, and with all words.
 func TestCentroidsMatchRedactedCardAndIdentifyTable(t *testing.T) {
 	csv := "colour,weight,label\n" + strings.Repeat("red,10.5,no\nblue,210.5,yes\n", 5) + "mauve,210.5,yes\n"
 	table := read(t, csv, dataset.Options{})
@@ -120,8 +119,9 @@ func TestCentroidsMatchRedactedCardAndIdentifyTable(t *testing.T) {
 	if weight, _ := mean[1].Number(); math.Abs(weight-210.5) > 0.11 || len(sent.Means[0]) != 3 {
 		t.Errorf("a member reads %v in %s", mean, b)
 	}
-	released := &centroids.Set{Rows: []int{6, 5}, Means: [][]float64{{0.833, 0, 0.167, 1}, {0, 1, 0, 0}}}
-	if !s.SameTable(&sent) || !s.SameTable(released) || !released.SameTable(s) {
+	// A stored card may have means in the exact range, and of all categories.
+	stored := &centroids.Set{Rows: []int{6, 5}, Means: [][]float64{{0.833, 0, 0.167, 1}, {0, 1, 0, 0}}}
+	if !s.SameTable(&sent) || !s.SameTable(stored) || !stored.SameTable(s) {
 		t.Errorf("%+v does not know its own table", s)
 	}
 	other := read(t, strings.Replace(csv, "mauve,210.5", "mauve,200", 1), dataset.Options{})
@@ -193,9 +193,9 @@ func TestCentroidsCountHiddenCategoryAsMostFrequent(t *testing.T) {
 	if other, _ := groupsWith(200); !reflect.DeepEqual(first.Means, other.Means) || !slices.Equal(first.Rows, other.Rows) {
 		t.Errorf("the groups show who has the word: %v and %v", first.Means, other.Means)
 	}
-	var released centroids.Set
-	if err := json.Unmarshal([]byte(toldBy050), &released); err != nil || !first.SameTable(&released) || !released.SameTable(first) {
-		t.Errorf("it does not know its own table of %d rows at a node with 0.5.0: %v", table.Len(), err)
+	var stored centroids.Set
+	if err := json.Unmarshal([]byte(toldBy050), &stored); err != nil || !first.SameTable(&stored) || !stored.SameTable(first) {
+		t.Errorf("it does not know its own table of %d rows on a card that 0.5.0 has stored: %v", table.Len(), err)
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 	"caucus/ml"
 )
 
-// A Cycle holds the mean hour, weekday or month of each group of training rows. Releases before 0.3.0 ignore it.
+// A Cycle holds the mean hour, weekday or month of each group of training rows.
 type Cycle struct {
 	Column int          `json:"column"` // index of the date column
 	Cycle  ml.Cycle     `json:"cycle"`

@@ -88,14 +88,15 @@ func sharedColumns(columns []ml.Column, minRows int) []ml.Column {
 // persons is nil, or is equal for the rows of one person, which then count once.
 func FromRows(columns []ml.Column, n int, row func(int) ml.Row, minRows int, persons []int32) *Set {
 	least := minSize{count: max(minRows, MinRows), persons: persons}
-	plain, visible := divide(columns, n, row, minSize{count: least.count}), redacted(columns, least.count)
-	isPlain := least.persons == nil && !slices.ContainsFunc(visible, hidesCategories)
-	if plain == nil || isPlain {
-		return plain
+	unmasked := divide(columns, n, row, minSize{count: least.count})
+	visible := redacted(columns, least.count)
+	needsMask := least.persons != nil || slices.ContainsFunc(visible, hidesCategories)
+	if unmasked == nil || !needsMask {
+		return unmasked
 	}
 	s := divide(columns, n, func(i int) ml.Row { return maskRareCategories(visible, row(i)) }, least)
 	if s != nil {
-		s.unmasked = plain
+		s.variants = append(slices.Clone(unmasked.variants), unmasked)
 	}
 	return s
 }
@@ -155,15 +156,16 @@ func divide(columns []ml.Column, n int, row func(int) ml.Row, least minSize) *Se
 		ranged[j].Filled = 0
 	}
 	ranged = redacted(ranged, minRows)
+	var unredacted [][]float64 // means in the exact ranges, and of all categories
+	var unblanked [][]float64  // means in the rounded ranges, even of very few values
+	withoutCycles := func(means []float64) []float64 { return means[:len(means)-2*len(s.Cycles)] }
 	for _, group := range halve(rows, least, min(MaxClusters, maxMeans/len(rows[0].features))) {
 		var cells []ml.Row
 		for _, p := range group {
 			s.groupOf[p.row], cells = len(s.Rows), append(cells, row(p.row))
 		}
-		exact := roundedMeans(group)
-		s.exact = append(s.exact, exact[:len(exact)-2*len(s.Cycles)])
-		plain := s.means(ranged, cells)
-		s.plain = append(s.plain, plain[:len(plain)-2*len(s.Cycles)])
+		unredacted = append(unredacted, withoutCycles(roundedMeans(group)))
+		unblanked = append(unblanked, withoutCycles(s.means(ranged, cells)))
 		means := s.means(visible, blankSparseColumns(visible, cells, group, least))
 		for k := range slices.Backward(s.Cycles) {
 			last := len(means) - 2
@@ -171,6 +173,7 @@ func divide(columns []ml.Column, n int, row func(int) ml.Row, least minSize) *Se
 		}
 		s.Rows, s.Means = append(s.Rows, every*len(group)), append(s.Means, means)
 	}
+	s.variants = []*Set{{Rows: s.Rows, Means: unredacted}, {Rows: s.Rows, Means: unblanked}}
 	return s
 }
 
