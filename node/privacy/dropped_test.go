@@ -142,16 +142,16 @@ func testDroppedCellChangesNoSharedByte(t *simulation.T) {
 	}
 }
 
-func TestTableDigestWithoutDropMatchesRelease050(t *testing.T) {
-	simulation.Run(t, testTableDigestWithoutDropMatchesRelease050)
+func TestTableDigestWithoutDropMatchesStoredCards(t *testing.T) {
+	simulation.Run(t, testTableDigestWithoutDropMatchesStoredCards)
 }
 
-func testTableDigestWithoutDropMatchesRelease050(t *simulation.T) {
+func testTableDigestWithoutDropMatchesStoredCards(t *simulation.T) {
 	config := lab(t, "ana", patients(1, 60))
 	config.Token = &identity.Token{1}
 	bo := newWitness(t, start(t, config))
 	other := bo.team.Await(t.Context(), func(v *team.View) bool { return v.Members[1].HasFolds() }).Members[1]
 	if want := "4zul463ikmovydca"; other.Digest != want {
-		t.Errorf("it is %s, and a node with 0.5.0 calls this table %s", other.Digest, want)
+		t.Errorf("it is %s, and stored cards call this table %s", other.Digest, want)
 	}
 }

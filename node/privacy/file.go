@@ -92,7 +92,7 @@ func listCategories(all []string) string {
 	return fmt.Sprintf("%d in all: %s, ...", len(all), strings.Join(all[:most], ", "))
 }
 
-// Units is the counterpart of Facts.Units. Release 0.9.0 has the same card format, but counted rows even with --person.
+// Units is the counterpart of Facts.Units. A file does not tell whether --person has applied to its counts.
 func (m FileMember) Units() string {
 	if m.Card.StatesPersons {
 		return "persons (rows, if Caucus 0.9.0 wrote the file)"

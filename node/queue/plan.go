@@ -19,7 +19,7 @@ const (
 	maxMergedRows = 1000
 	maxMergedTime = time.Second
 
-	// For planning, a request without a deadline gets one of these. It is from a teammate before 0.9.0.
+	// For planning, a request without a deadline gets one of these.
 	assumedBatchTimeout = time.Hour
 	assumedRowTimeout   = 1500 * time.Millisecond
 )

@@ -80,9 +80,9 @@ type Evaluator struct {
 // results is the content of resultsFile.
 type results struct {
 	Card   uint32 `json:"card"`             // checksum of this node's model card and Config.For; if it changes, see forNewModel
-	Target string `json:"target,omitempty"` // ml.ColumnKey of that card's target; since format 10
+	Target string `json:"target,omitempty"` // ml.ColumnKey of that card's target
 
-	Columns []string `json:"columns,omitempty"` // see ownColumns; since format 10
+	Columns []string `json:"columns,omitempty"` // see ownColumns
 
 	team.OwnValidation
 	Learned team.LearnedWeights                   `json:"trust"`
@@ -222,7 +222,7 @@ func (e *Evaluator) evaluateOnce(ctx context.Context, v *team.View) {
 
 // load restores the results that the node's previous run saved.
 func (e *Evaluator) load() {
-	// The constant "verdict" is hashed too, so that the files of older releases, which have no verdict, don't match.
+	// The constant "verdict" is hashed too, so that a stored file without verdicts doesn't match.
 	card, _ := json.Marshal([]any{e.initialCard, e.For, "verdict"})
 	text, _ := os.ReadFile(e.team.Folder.Path(resultsFile)) // ignore the error: the first run has no file
 	target := ml.ColumnKey(e.initialCard.Target)

@@ -24,7 +24,7 @@ func (s *Server) card(c *gin.Context) (any, error) {
 		card = card.Redacted(card.Least)
 	}
 	if card.Columns = v.Asked.Similarity().Widen(card.Columns); !isOwner {
-		card = card.Rounded() // Widen merged in teammates' column ranges, which releases before 0.4.0 send unrounded
+		card = card.Rounded() // Widen merged in teammates' column ranges, which a stored card may have unrounded
 	}
 	reply := api.Card{Name: s.Team.Folder.Name(), Version: s.Version, For: v.Asked.For, Card: card.ForDisplay(), Classes: v.Labels}
 	reply.Role, reply.ID = v.Role, v.Self.IDColumn()

@@ -8,7 +8,7 @@ import (
 // numberBallot converts a regression prediction to a ballot in this node's unit.
 func (m *Member) numberBallot(p *ml.Prediction) (vote.Ballot, error) {
 	predicted := p.Number * m.factor
-	clamped := m.Number.Clamp(predicted) // built-in models of older releases don't clamp their numbers
+	clamped := m.Number.Clamp(predicted) // an external model may predict outside the range of its targets
 	b, err := vote.NewNumber(predicted, m.Number.ErrorBoundAt(clamped))
 	b.Number, b.OverallMargin = clamped, m.Number.Most
 	if !m.builtIn {

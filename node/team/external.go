@@ -25,8 +25,7 @@ func (v *View) MayBeBusy() bool {
 
 // IsExternal reports whether a model server or language model votes for m.
 //
-// It works with the cards of all releases: built-in models and notebooks state their number of training rows, and
-// model files have known kinds.
+// The card tells: built-in models and notebooks state their number of training rows, and model files have known kinds.
 func (m *Member) IsExternal() bool {
 	if !m.CanVote() || m.LentInUse != nil && !m.LentInUse.IsPredictions() {
 		return false

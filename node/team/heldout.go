@@ -28,10 +28,10 @@ type LeakCheck struct {
 	Leak   string `json:"leak,omitempty"`   // LeakColumn or LeakFrozen; if set, the model has no out-of-fold predictions
 	Cells  string `json:"cells,omitempty"`  // hash of the columns that the model relies on
 
-	// FailsSelfCheck means that the model fails on its own training rows, as if its scaler were missing. Since format 10.
+	// FailsSelfCheck means that the model fails on its own training rows, as if its scaler were missing.
 	IsUnfit bool `json:"unfit,omitempty"`
 
-	// Loss is the error rate or MAE of the out-of-fold predictions if Passed, with two digits. It is 0 before format 11.
+	// Loss is the error rate or MAE of the out-of-fold predictions if Passed, with two digits. A stored card may lack it.
 	Loss float64 `json:"loss,omitempty"`
 }
 

@@ -26,11 +26,10 @@ type LearnedWeights struct {
 
 	Disbelieved []identity.ID `json:"disbelieved,omitempty"` // members whose out-of-fold predictions are implausible or proved false
 
-	// Since format 9.
 	Muted  IDs                         `json:"muted,omitempty"`   // members that failed the audit
 	CopyOf map[identity.ID]identity.ID `json:"copy_of,omitempty"` // equal values for the copies of one model
 
-	Verdicts map[identity.ID]Verdict `json:"verdicts,omitempty"` // also of trusted members; since format 10, and not packed
+	Verdicts map[identity.ID]Verdict `json:"verdicts,omitempty"` // also of trusted members; not packed
 
 	IsPacked bool `json:"-"` // it was read from a pack, so no validation will change it
 }

@@ -22,7 +22,7 @@ type LentModel struct {
 	File    []byte
 	Model   ml.Model `json:"-"`
 
-	// These fields let a copy vote on a node that has never met its owner. Lenders before 0.7.0 don't provide them.
+	// These fields let a copy vote on a node that has never met its owner. A copy stored without a manifest lacks them.
 	Profile *Profile  `json:"-"` // the card that came with the copy
 	Table   LentTable `json:"-"`
 	Mailed  bool      `json:"-"` // the user gave this node the copy as a file (--with)
@@ -80,7 +80,7 @@ func (m *Member) ByNearestCentroid() *Member {
 func (c *Card) IsLender() bool { return c.Lends || c.LentAnswers > 0 }
 
 // An Edition is a version number that tells which of a node's cards is newer, even across restarts. It is zero for a node
-// that has never lent anything, and before release 0.7.0.
+// that has never lent anything, and for a copy without a manifest.
 type Edition struct {
 	Run    int64 `json:"run"`    // grows with each start; a node lends the same copy during a whole run
 	Change int   `json:"change"` // grows with each change of the card

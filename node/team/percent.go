@@ -9,7 +9,7 @@ import (
 	"caucus/ml"
 )
 
-// A spreadsheet shows 12% but stores 0.12. Models from release 0.2.0 predict 0.12, and later ones predict 12. This file
+// A spreadsheet shows 12% but stores 0.12. So one model may predict 12, and another 0.12, as with pandas. This file
 // converts every member's answers to the unit of this node.
 
 // largest returns the largest absolute target value on a card, and whether the targets are percentages.

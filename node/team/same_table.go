@@ -18,7 +18,7 @@ type Match uint8
 const (
 	OtherTable    Match = iota
 	OtherColumns        // the target columns are equal, but a feature is missing or differs: see MismatchedColumn
-	SameCentroids       // equal cluster means (Card.Groups); the best evidence that releases before 0.5.0 send
+	SameCentroids       // equal cluster means (Card.Groups); the only evidence for a card without a comparable digest
 	SameOrder           // the tables have equal target columns, row by row
 	SameIDs             // both have an id column, and equal ids mean the same rows; each may lack some rows of the other
 	SameCells           // all their cells are equal, in any order of the rows

@@ -25,7 +25,7 @@ type predictionSet struct {
 	Right   map[uint64]string // the true labels when the model answered, keyed by row id
 	Asked   map[uint64]uint64 // hash of the cells that the model was asked about, keyed by row id
 
-	// Added in 0.8.0.
+	// A stored set may lack these two.
 	Columns []string          // the columns of those cells
 	Used    map[uint64]uint64 // like Asked, but only of result.Columns
 

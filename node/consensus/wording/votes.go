@@ -35,8 +35,7 @@ func weightsPending(s subject) note.List {
 // membersOffline names the offline teammates that the reply's list of votes does not include.
 func membersOffline(s subject) note.List { return when(note.MembersOffline, s.Away.Names) }
 
-// overloaded names the members that have shed a batch, or were skipped. Clients before 0.9.0 show notes, but know neither
-// case.
+// overloaded names the members that have shed a batch, or were skipped.
 func overloaded(s subject) note.List {
 	if !s.IsBulk() {
 		return nil

@@ -9,7 +9,7 @@ import (
 )
 
 // With --id, a file has a second record for each row, whose key is made from rowmatch.IDHash. Readers that don't match by
-// id, such as release 0.7.0, never look it up.
+// id never look it up.
 
 // associationCells limits the sample of the lent rows from which their rowmatch.Association is computed.
 const associationCells = 200_000

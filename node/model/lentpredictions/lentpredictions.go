@@ -1,7 +1,7 @@
 // Package lentpredictions stores a model's predictions for fixed rows, such as a competition's test set, without the
 // rows or the model. Whoever has a row can look up its prediction by the row's hash.
 //
-// The file, since format 7, with numbers in little-endian order:
+// The file, with numbers in little-endian order:
 //
 //	"caucus answers\n"
 //	32 bytes    salt: a hash of all rows, so that one row has different keys in files for different sets of rows

@@ -22,7 +22,7 @@ func TestAnAppGetsTheTypesOfItsTableIfItNeedsThem(t *testing.T) {
 	}
 	for _, c := range []struct{ accepts, want string }{
 		{`"zip":"0`, `{"owner":"false","term":"60 months","zip":"01067"}`},
-		{`"owner":`, `{"owner":"false","term":"60 months","zip":1067}`}, // without evidence, as release 0.7.0 sends it
+		{`"owner":`, `{"owner":"false","term":"60 months","zip":1067}`}, // without evidence, as parsed
 		{`zip=0`, `owner=false&term=60+months&zip=01067`},
 		{`"zip":1`, `{"owner":"false","term":"60 months","zip":1067}`}, // this app needs the zip code parsed
 	} {
@@ -56,7 +56,7 @@ func TestEachColumnIsSentInTheTypeTheAppAccepts(t *testing.T) {
 	}{
 		{[]string{`"owner":true`, `"term":"60 months"`, `"zip":"01067"`}, "null"},
 		{[]string{`"owner":true`, `"term":"60 months"`, `"zip":1067`}, "null"}, // as pandas.read_csv reads the table
-		{[]string{`"owner":"true"`, `"term":60`, `"zip":1067`}, "null"},        // as release 0.7.0 sends it
+		{[]string{`"owner":"true"`, `"term":60`, `"zip":1067`}, "null"},        // as parsed
 		{[]string{`"owner":true`, `"term":60`, `"zip":"01067"`}, "months"},
 	} {
 		app := serve(t, func(w http.ResponseWriter, r *http.Request) { // it predicts how many values it knows

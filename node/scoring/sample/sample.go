@@ -24,7 +24,7 @@ import (
 const MaxRows = 1000
 
 const (
-	savedFile  = "sample.json" // in the state directory; since format 11
+	savedFile  = "sample.json" // in the state directory
 	minKept    = 20            // a table with fewer of the chosen rows is another table
 	maxEarlier = 4             // a node remembers the choices for so many earlier tables
 )

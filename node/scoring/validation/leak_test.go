@@ -40,7 +40,7 @@ func TestOnlyConfirmedLeakageRemovesRankAndWeight(t *testing.T) {
 	}{
 		{"checked clones", checked("bo", 0.98), true, 0, "far_ahead", true, 0.85, 1},
 		{"clones on other cells", checked("bo", 0.98), false, 0, "too_good", false, 0.45, 0.55},
-		{"clones of 0.6.0", notebook("bo", 0.98, 0), true, 0, "too_good", false, 0.45, 0.55},
+		{"unchecked clones", notebook("bo", 0.98, 0), true, 0, "too_good", false, 0.45, 0.55},
 		{"a column", leaky("bo", 0.6, team.LeakColumn), true, 0, "leak", false, 0, 0.001},
 		{"a frozen model", leaky("bo", 0.8, team.LeakFrozen), true, 0, "leak", false, 0, 0.001},
 		{"too few new rows", leaky("bo", 0.98, team.LeakColumn), true, 19, "leak", false, 0, 0.001},

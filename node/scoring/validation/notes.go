@@ -49,11 +49,7 @@ func (b *LeaderboardBuilder) missingFeatures(m *team.Member, about *note.Kind) s
 func (b *LeaderboardBuilder) mutedNotes() note.List {
 	v := *b.View
 	v.Learned = b.Learned // the view is older than this validation
-	notes := wording.Muted(&v, v.Voters...)
-	for _, n := range notes {
-		n.Values["note"] = n.String() // the only value of this finding in 0.9.0
-	}
-	return notes
+	return wording.Muted(&v, v.Voters...)
 }
 
 // tableNotes says why the figures of held-out rows may not hold for new ones.

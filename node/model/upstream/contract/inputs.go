@@ -18,7 +18,7 @@ type Form int
 // The forms, with examples of what the server gets.
 const (
 	AsInTable Form = iota // true, "01067", "60 months", 11.9; see dataset.Inputs
-	AsParsed              // "true", 1067, 60, 11.9; as up to release 0.7.0, so it wins without evidence for another
+	AsParsed              // "true", 1067, 60, 11.9; it wins without evidence for another
 	AsText                // "11.9%", "3", "NA"
 	AsTrimmed             // like AsInTable, but "pro" for " pro"
 	WithPoint             // like AsInTable, but 1.0 for 1 in a float column: get_dummies puts that into its names

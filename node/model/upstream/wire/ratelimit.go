@@ -29,7 +29,7 @@ func WithRateLimitWait(ctx context.Context, onWait func(host string)) context.Co
 func WaitsOutRateLimit(ctx context.Context) bool { return ctx.Value(patientKey{}) != nil }
 
 // WithRateLimitWaitIfTime applies WithRateLimitWait if the caller waits longer than any request does by default, as for
-// a file. Teammates before 0.9.0 send no deadline, so their batches count as files.
+// a file. A batch without a deadline counts as a file.
 func WithRateLimitWaitIfTime(ctx context.Context, rows int) context.Context {
 	deadline := queue.Deadline(ctx)
 	hasTime := time.Until(deadline) > rateWindow/2
