@@ -136,3 +136,40 @@ func TestStoredVotesSurviveLoadAndSave(t *testing.T) {
 		t.Errorf("got %v\nwant %v", got, want)
 	}
 }
+
+func TestVotesStoredWithoutOriginalsServeOnlyWhileMemberIsAway(t *testing.T) {
+	type source struct{ ID string }
+	type record struct {
+		Model uint64
+		Votes map[uint64]ml.Prediction
+	}
+	for isOnline, want := range map[bool]int{false: 1, true: 0} {
+		folder, err := state.OpenFolder(t.TempDir(), "ana")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer folder.Close()
+		bo := &model{} // predicts the label 0
+		card := team.Card{Card: bo.Card(), Lends: true}
+		v := team.Build(team.Facts{
+			Self:       cluster.Member{ID: "ana", Online: true},
+			Others:     []cluster.Member{{ID: "bo", Online: isOnline}},
+			Cards:      map[identity.ID]*team.Profile{"ana": team.NewProfile(card, 0, &model{}), "bo": team.NewProfile(card, 0, bo)},
+			LentModels: map[identity.ID]*team.LentModel{"bo": {Model: bo}},
+		})
+		stored := record{collect.Hash(v.Member("bo").Card.Card, v.Self.Names.List), map[uint64]ml.Prediction{7: {Label: 1}}}
+		if err := collect.Save(folder, "votes.gob", map[source]record{{"bo"}: stored}); err != nil {
+			t.Fatal(err)
+		}
+		q := collect.Query{Rows: input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(1)}}}, Keys: []uint64{7}}
+		q.VoteSources = func(m *team.Member) []*team.Member {
+			all, _ := collect.VoteSources(v, m, false)
+			return all
+		}
+		var cache collect.Cache
+		cache.Load(folder)
+		if got := cache.Ask(t.Context(), v, q)[0][1]; got.Abstain != "" || got.Label != want {
+			t.Errorf("online %t: got %+v, want the label %d", isOnline, got, want)
+		}
+	}
+}
