@@ -19,8 +19,6 @@ type BuiltIn interface {
 	MadeOf() string
 	// DistinctRows returns how many training rows it recognises.
 	DistinctRows() int
-	// Format returns the oldest file format that can hold it.
-	Format() int
 	// SaveCopy writes it as a file for teammates, without row fingerprints and exact ranges.
 	SaveCopy(w io.Writer) error
 }

@@ -20,11 +20,10 @@ type Card struct {
 
 	OwnCode bool `json:"own_code,omitempty" description:"the user wrote the model, so two of the same kind may differ in algorithm"`
 
-	// Tested and Later were added in release 0.4.0.
 	Tested int    `json:"tested,omitempty" description:"number of validation rows; related rows, such as one patient's visits, count as one"`
 	Later  *Later `json:"later,omitempty" description:"score in a time-based split, if clearly worse than the ordinary score"`
 
-	Facts *Facts `json:"facts,omitempty" description:"diagnostics measured during training (since 0.5.0)"`
+	Facts *Facts `json:"facts,omitempty" description:"diagnostics measured during training"`
 
 	// LeftOut has the positions of the training file's columns that the model does not use, counted without the label
 	// column. With it, a user can paste a whole row of that file as a request; see Indexes.
@@ -35,7 +34,7 @@ type Card struct {
 	PatienceS int    `json:"patience_s,omitempty" description:"timeout of an external model in seconds; absent for the default"`
 	MaxRows   int    `json:"max_rows,omitempty" description:"maximum rows per request to an external model; absent if there is no extra limit"`
 
-	IgnoresInput bool `json:"ignores_input,omitempty" description:"an external model gave the same prediction for every test row, even an invalid one (since 0.9.0)"`
+	IgnoresInput bool `json:"ignores_input,omitempty" description:"an external model gave the same prediction for every test row, even an invalid one"`
 
 	Least int `json:"least,omitempty" description:"in a redacted card: categories with fewer rows than this are not listed"`
 
@@ -58,25 +57,23 @@ type Column struct {
 	Empty   bool    `json:"empty,omitempty" description:"the value is missing in most training rows"`
 	// Date is the time.Parse layout of a date column. Min, Max and Typical are then days since 1970.
 	Date string `json:"date,omitempty" description:"Go time layout of a date feature; min, max and typical are then days since 1970"`
-	// Form is the number format of the training data, such as a decimal comma or a unit. Release 0.1.0 ignores it.
+	// Form is the number format of the training data, such as a decimal comma or a unit.
 	Form table.Form `json:"form,omitzero" description:"number format of the training data, such as a decimal comma or a unit"`
 
-	// The next three fields were added in release 0.3.0.
 	Unknown []string `json:"unknown,omitempty" description:"texts that mean a missing value in a numeric feature, such as Refused"`
 	Cycles  []Cycle  `json:"cycles,omitempty" description:"parts of a date that are used as extra features: hour, weekday, month"`
 	Tells   int      `json:"tells,omitempty" description:"percentage of the target that this feature alone explains; absent if unknown"`
 
-	// Hidden and Uses were added in release 0.4.0.
 	Hidden int `json:"hidden,omitempty" description:"number of categories not listed: too rare to share, or too many"`
 	// Uses maps each text in Values and Unknown to its number of training rows, or of stated persons. It is never sent to other nodes, and is nil
 	// if the training table is not known.
 	Uses map[string]int `json:"uses,omitempty" description:"number of training rows for each text in values and unknown; only for the node's owner"`
 
-	Picture bool `json:"picture,omitempty" description:"one dimension of an image embedding; with text, the image file (since 0.5.0)"`
+	Picture bool `json:"picture,omitempty" description:"one dimension of an image embedding; with text, the image file"`
 
-	Averaged bool `json:"averaged,omitempty" description:"on the first embedding dimension: images were downscaled by averaging (since 0.6.0)"`
+	Averaged bool `json:"averaged,omitempty" description:"on the first embedding dimension: images were downscaled by averaging"`
 
-	Filled int `json:"filled,omitempty" description:"number of training rows with a value; never sent to other nodes (since 0.5.0)"`
+	Filled int `json:"filled,omitempty" description:"number of training rows with a value; never sent to other nodes"`
 
 	storesFractions bool // the column is known to store 12% as 0.12
 }
@@ -86,12 +83,6 @@ type Column struct {
 func (c *Card) IsServer() bool { return slices.Contains(serverKinds, c.Kind) }
 
 var serverKinds = []string{"server", "flask", "gradio", "mlflow", "open-inference", "tf-serving"}
-
-// NeedsFormat3 reports whether a column uses a feature that releases before 0.3.0 would misread: parts of dates,
-// percentages from a spreadsheet, or a notation such as 2h 50m.
-func (c Card) NeedsFormat3() bool {
-	return slices.ContainsFunc(c.Columns, func(c Column) bool { return len(c.Cycles) > 0 || c.Form.Fractions || c.Form.Notation != "" })
-}
 
 // Example returns a typical value, as people type it.
 func (c Column) Example() string {

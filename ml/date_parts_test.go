@@ -35,8 +35,8 @@ func TestCalendarFeaturesAreAddedOnlyIfPredictive(t *testing.T) {
 			t.Errorf("%d days: it learns from %s, want %s", test.days, got, test.want)
 		}
 		for _, kind := range train.Kinds() {
-			if card := fitted(t, table, kind).Card(); card.Accuracy < 0.9 || card.NeedsFormat3() != (test.want != "[]") {
-				t.Errorf("%s, %s: %.2f are right; format 3: %v", test.want, kind, card.Accuracy, card.NeedsFormat3())
+			if card := fitted(t, table, kind).Card(); card.Accuracy < 0.9 {
+				t.Errorf("%s, %s: %.2f are right", test.want, kind, card.Accuracy)
 			}
 		}
 	}

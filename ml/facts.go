@@ -16,9 +16,8 @@ type Facts struct {
 
 	Rare *Rare `json:"rare,omitempty" description:"the rare class with the lowest recall"`
 
-	// OnlyRare means that only the field Rare was measured, and no feature importance. Python notebooks set it (since
-	// 0.7.0).
-	OnlyRare bool `json:"only_rare,omitempty" description:"only rare was measured, and no feature importance (since 0.7.0)"`
+	// OnlyRare means that only the field Rare was measured, and no feature importance. Python notebooks set it.
+	OnlyRare bool `json:"only_rare,omitempty" description:"only rare was measured, and no feature importance"`
 }
 
 // MaxNamedColumns is the maximum number of columns in each list of Facts.

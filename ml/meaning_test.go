@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -135,11 +136,11 @@ func TestColumnStaysCategoricalDespiteStrayNumbers(t *testing.T) {
 	}
 }
 
-func TestModelWithHugeValuesReloadsAndNeedsFormat3(t *testing.T) {
+func TestModelWithHugeValuesReloads(t *testing.T) {
 	file := "far;" + column(func(n int) string { return fmt.Sprintf("%de200;%dh %dm", n, n/10, n%10) })
 	m := reloaded(t, fitted(t, read(t, file, dataset.Options{}), "linear"))
-	if !m.Card().NeedsFormat3() {
-		t.Error("it does not open in format 3")
+	if columns := m.Card().Columns; !slices.ContainsFunc(columns, func(c ml.Column) bool { return c.Form.Notation != "" }) {
+		t.Errorf("the notation of the durations is lost: %+v", columns)
 	}
 }
 

@@ -23,7 +23,7 @@ type NumberCard struct {
 
 	Form table.Form `json:"form,omitzero" description:"the target's format; only for percentages and notations such as 2h 50m"`
 
-	Spread Spread `json:"spread,omitzero" description:"how the 90% error bound varies with the prediction; absent with few rows (since 0.5.0)"`
+	Spread Spread `json:"spread,omitzero" description:"how the 90% error bound varies with the prediction; absent with few rows"`
 }
 
 // Measure sets the card's error figures from predicted numbers and their absolute errors.

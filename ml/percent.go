@@ -8,7 +8,7 @@ import (
 	"caucus/ml/table"
 )
 
-// One model may have learnt 12% as 12, and another as 0.12 (as pandas and release 0.2.0 read it from a spreadsheet). So a
+// One model may have learnt 12% as 12, and another as 0.12 (as pandas reads it from a spreadsheet). So a
 // percentage is passed around as the text "12%", and each model converts it to the scale of its own training data.
 
 func isPercent(s string) bool { return strings.HasSuffix(s, "%") }

@@ -31,7 +31,7 @@ func ColumnKey(name string) string {
 }
 
 // LabelKey normalises a label so that its spellings compare equal: Yes and yes, or 007 and 7. It also drops % and currency
-// signs, because release 0.1.0 did. Distinct labels, such as 1.1 and 1.10, may share a key; MatchLabel tells them apart.
+// signs. Distinct labels, such as 1.1 and 1.10, may share a key; MatchLabel tells them apart.
 func LabelKey(label string) string {
 	key := strings.ToLower(table.Key(label))
 	bare := strings.Trim(key, "$€£% ")
@@ -52,7 +52,7 @@ func MatchLabel(labels []string, label string) int {
 	if i := match(labels, label, LabelKey); i >= 0 || !isPercent(label) && !slices.ContainsFunc(labels, isPercent) {
 		return i
 	}
-	return match(labels, label, func(label string) string { // also match 10% with 0.1: release 0.2.0 reads a spreadsheet's 10% as 0.1
+	return match(labels, label, func(label string) string { // also match 10% with 0.1: pandas reads a spreadsheet's 10% as 0.1
 		key := LabelKey(label)
 		if x, ok := ReadNumber(key); ok && isPercent(label) {
 			return Number(table.Shift(x, -2)).String()

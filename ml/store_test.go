@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"caucus/ml"
-	"caucus/ml/dataset"
 	"caucus/ml/train"
 )
 
@@ -27,14 +26,6 @@ func reloaded(t *testing.T, m *train.Model) *train.Model {
 		t.Fatal(err)
 	}
 	return loaded
-}
-
-func TestOnlyNewKindsNeedFormat3(t *testing.T) {
-	for _, kind := range train.Kinds() {
-		if got := fitted(t, dataset.Iris(), kind).Format(); (got == 3) != (kind == train.Auto || kind == "linear") {
-			t.Errorf("%s has format %d", kind, got)
-		}
-	}
 }
 
 func format3(t *testing.T, name string) io.Reader {

@@ -10,7 +10,7 @@ import (
 type Later struct {
 	Column   string  `json:"column" description:"name of the date column, or of a pair such as year and month"`
 	Days     float64 `json:"days" description:"forecast horizon: how many days ahead the test rows reached"`
-	Until    float64 `json:"until,omitempty" description:"newest row's date in days since 1970; exact dates are rounded up to weeks (since 0.5.0)"`
+	Until    float64 `json:"until,omitempty" description:"newest row's date in days since 1970; exact dates are rounded up to weeks"`
 	Accuracy float64 `json:"accuracy,omitempty" description:"accuracy on the newest rows, from 0 to 1"`
 	Error    float64 `json:"error,omitempty" description:"regression: MAE on the newest rows"`
 	Most     float64 `json:"most,omitempty" description:"regression: 90th percentile of the absolute error there"`
@@ -53,7 +53,7 @@ func (c *Card) daysAhead(row Row) float64 {
 // AccuracyInterval returns the 95 % confidence interval of the accuracy as {low, high}, or nil if the accuracy is
 // unknown.
 func (c *Card) AccuracyInterval() []float64 {
-	rows := cmp.Or(c.Tested, c.Rows) // cards from before release 0.4.0 have no Tested
+	rows := cmp.Or(c.Tested, c.Rows) // a card need not have Tested
 	if rows <= 0 || c.Accuracy <= 0 || c.Accuracy > 1 {
 		return nil
 	}

@@ -22,8 +22,8 @@ var (
 	Export        = Kind{"an exported model", byStart(modelfile.IsExport), 0o600}
 	Pack          = Kind{"a packed team", byStart(modelfile.IsPack), 0o600}
 	Scores        = Kind{"a saved leaderboard", byStart(scoresHeader.Match), 0o666}
-	Report        = Kind{"an evaluation report", page("evaluation", oldReportTitle), 0o666}
-	PrivacyReport = Kind{"a privacy report", page("privacy", oldPrivacyTitle), 0o600}
+	Report        = Kind{"an evaluation report", page("evaluation", evaluationTitle), 0o666}
+	PrivacyReport = Kind{"a privacy report", page("privacy", privacyTitle), 0o600}
 
 	// Predictions replace no file: they look like any other table, and users edit them.
 	Predictions = Kind{"empty", func(io.Reader) bool { return false }, 0o666}
@@ -45,16 +45,16 @@ func Table(csv []byte) Kind {
 
 var scoresHeader = regexp.MustCompile(`^\x{feff}?rank,name,model,\w+,tries,note\r?\n`)
 
-// Before 0.8.0, HTML reports did not name their generator. They are recognised by their head and title.
+// A saved HTML report that does not name its generator is recognised by its head and title.
 const (
-	oldHead         = `content="default-src 'none'; style-src 'unsafe-inline'">\s+<meta name="viewport"[^>]+>\s+`
-	oldReportTitle  = `How well [^<]+ is predicted|[^<]+ keeps as a test|A test that [^<]+`
-	oldPrivacyTitle = `What (leaves|is in) [^<]+`
+	reportHead      = `content="default-src 'none'; style-src 'unsafe-inline'">\s+<meta name="viewport"[^>]+>\s+`
+	evaluationTitle = `How well [^<]+ is predicted|[^<]+ keeps as a test|A test that [^<]+`
+	privacyTitle    = `What (leaves|is in) [^<]+`
 )
 
-func page(generator, oldTitle string) func(io.Reader) bool {
+func page(generator, title string) func(io.Reader) bool {
 	current := `<meta name="generator" content="Caucus ` + generator + `">`
-	return byStart(regexp.MustCompile(current + `|` + oldHead + `<title>(` + oldTitle + `)</title>`).Match)
+	return byStart(regexp.MustCompile(current + `|` + reportHead + `<title>(` + title + `)</title>`).Match)
 }
 
 func byStart(matches func(start []byte) bool) func(io.Reader) bool {

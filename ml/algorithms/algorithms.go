@@ -74,7 +74,6 @@ type kind struct {
 	params   []param
 	words    bool // the kind reads Data.Words; for other kinds, package train turns words into columns
 	lendable bool // the model file contains no training rows, so other members may get a copy
-	format   int  // oldest model file format that supports the kind
 }
 
 type param struct {
@@ -91,12 +90,12 @@ const (
 var kinds = []kind{
 	{
 		name: "knn", about: "k-nearest neighbours; stores its training rows, so it cannot be lent",
-		aliases: "kneighbors", empty: func() model { return new(knn) }, format: 2,
+		aliases: "kneighbors", empty: func() model { return new(knn) },
 		params: []param{{"n_neighbors", 5, 1, maxNeighbors, "Number of neighbours that vote. Small values are sensitive to noise."}},
 	},
 	{
 		name: "randforest", about: "random forest",
-		aliases: "rf forest randomforest", empty: func() model { return new(forest) }, lendable: true, format: 2,
+		aliases: "rf forest randomforest", empty: func() model { return new(forest) }, lendable: true,
 		params: []param{
 			{"n_estimators", 100, 1, 10_000, "Number of trees. More trees reduce variance, and take longer."},
 			{"min_samples_leaf", 0, 1, 1000, "Minimum number of training rows in a leaf. Larger values give simpler trees."},
@@ -105,18 +104,18 @@ var kinds = []kind{
 	},
 	{
 		name: "svm", about: "support vector machine",
-		aliases: "svc svr", empty: func() model { return new(svm) }, lendable: true, format: 2,
+		aliases: "svc svr", empty: func() model { return new(svm) }, lendable: true,
 		params: []param{{"C", 1, 0.001, 1000, aboutC}},
 	},
 	{
 		name: "tree", about: "decision tree",
-		aliases: "dt cart decisiontree", empty: func() model { return new(cart) }, lendable: true, format: 2,
+		aliases: "dt cart decisiontree", empty: func() model { return new(cart) }, lendable: true,
 		params: []param{{"max_depth", 8, 1, 100, aboutDepth}},
 	},
 	{
 		name: "boost", about: "gradient boosting; often best on large tables",
 		aliases: "gb gbm hgb boosting gradientboosting histgradientboosting",
-		empty:   func() model { return new(boost) }, lendable: true, format: 2,
+		empty:   func() model { return new(boost) }, lendable: true,
 		params: []param{
 			{"max_iter", 100, 1, 10_000, "Maximum number of boosting iterations. Each adds a tree that corrects the earlier ones."},
 			{"learning_rate", 0.1, 0.001, 1, "Shrinkage of each tree. Smaller values overfit less, and need more iterations."},
@@ -126,12 +125,12 @@ var kinds = []kind{
 	{
 		name: "bayes", about: "naive Bayes; good for free text; classification only",
 		aliases: "nb naivebayes gaussiannb multinomialnb",
-		empty:   func() model { return new(bayes) }, words: true, lendable: true, format: 2,
+		empty:   func() model { return new(bayes) }, words: true, lendable: true,
 	},
 	{
 		name: "linear", about: "logistic or ridge regression; often best on small tables",
 		aliases: "lr logreg logit logistic logisticregression linreg linearregression ridge",
-		empty:   func() model { return new(linear) }, lendable: true, format: 3,
+		empty:   func() model { return new(linear) }, lendable: true,
 		params: []param{
 			{"C", 0, 0.0001, 10_000, aboutC},
 			{"n_knots", 0, 0, 20, "Number of spline knots per feature. With 0, the model is linear."},
@@ -192,12 +191,6 @@ func Name(word string) string {
 func KeepsRows(name string) bool {
 	k, err := find(name)
 	return err == nil && !k.lendable
-}
-
-// Format returns the oldest format of model files that can hold a kind, or 0 if there is no such kind.
-func Format(name string) int {
-	k, _ := find(name)
-	return k.format
 }
 
 // SupportsText reports whether a kind learns from Data.Words.

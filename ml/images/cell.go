@@ -64,8 +64,8 @@ func Shrink(ctx context.Context, cell string) (string, error) {
 type sampledKey struct{}
 
 // WithEmbeddingOf returns a context that makes Embed compute embeddings as they were computed for model's training
-// images. Release 0.5.0 shrinks large images by skipping pixels, so its models may rely on fine texture that averaging
-// the pixels would remove.
+// images. A model without Column.Averaged was trained on images that were shrunk by skipping pixels, so it may rely on
+// fine texture that averaging would remove.
 func WithEmbeddingOf(ctx context.Context, model ml.Card) context.Context {
 	if len(model.Columns) == embeddingSize && !model.Columns[0].Averaged {
 		return context.WithValue(ctx, sampledKey{}, true)

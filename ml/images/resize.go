@@ -9,7 +9,7 @@ import (
 
 // resize scales source to width x height on a white background. The high-quality scalers of package draw would need 200 MB
 // more memory. So a large image is first averaged down to 2^halvings times the target size, and then halved repeatedly.
-// If sampled is set, that first step skips pixels instead of averaging them, as release 0.5.0 did.
+// If sampled is set, that first step skips pixels instead of averaging them; see WithEmbeddingOf.
 func resize(source image.Image, width, height, halvings int, sampled bool) *image.RGBA {
 	switch size := source.Bounds().Size(); {
 	case size.X <= 2*width && size.Y <= 2*height: // small enough that bilinear scaling uses every pixel

@@ -8,6 +8,9 @@ import (
 	"regexp"
 )
 
+// Format is the format version that this program writes. It reads all earlier ones.
+const Format = 12
+
 // PackName is the file name in the gzip header of a pack.
 const PackName = "caucus team"
 

@@ -2,7 +2,7 @@
 //
 // A key is a hash that stands for a row or a table. There are several kinds, because each caller must ignore other
 // differences. "Needed by" names the calling package and its purpose. Never change how a stored or sent key is computed, or
-// files and nodes of earlier releases stop matching. Keys built on table.Hash (*) also ignore ASCII case.
+// stored files stop matching. Keys built on table.Hash (*) also ignore ASCII case.
 //
 //	Key                  Ignores                          Needed by                          Stored or sent
 //	FileHashes*          column order, trailing zeros     dataset.Keys                       through ShuffleKeys

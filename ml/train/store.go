@@ -11,11 +11,11 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/algorithms"
+	"caucus/ml/modelfile"
 )
 
 const (
-	fileFormat  = "caucus model"
-	fileVersion = 6 // the newest format; docs/reference/storage.md lists what each version added
+	fileFormat = "caucus model"
 
 	// Limits that keep a malicious model file from exhausting memory.
 	MaxFile    = 100 << 20 // bytes, unpacked
@@ -41,33 +41,16 @@ type modelFile[Card, Classifier any] struct {
 	Vocabulary  []string    `json:"vocabulary,omitempty"`
 	Classifier  Classifier  `json:"classifier"`
 
-	Autocorrelated bool `json:"autocorrelated,omitempty"` // releases before 0.10.0 ignore it
-
-	Spelling ml.Spelling `json:"spelling,omitzero"` // releases before 0.11.0 ignore it
+	Autocorrelated bool        `json:"autocorrelated,omitempty"`
+	Spelling       ml.Spelling `json:"spelling,omitzero"`
 }
 
 // KeepsRows reports whether the rows that the model was fitted on can be read from its file. A file cannot lie about
 // this: the kind and the classes also choose how loadClassifier decodes it.
 func (m *Model) KeepsRows() bool { return algorithms.KeepsRows(m.card.Kind) && len(m.card.Labels) != 1 }
 
-// Format returns the file format version that Save writes: the oldest that can hold this model, so that older releases can
-// load it.
-func (m *Model) Format() int {
-	format := 2
-	if m.card.NeedsFormat3() || m.card.Kind == Auto && len(m.card.Labels) != 1 {
-		format = 3
-	}
-	if m.card.IsImageModel() { // older releases must refuse the file: they would ask for embedding values instead of an image
-		format = 5
-	}
-	if len(m.card.Labels) != 1 { // a single-label model is a constant, whatever its kind
-		format = max(format, algorithms.Format(m.card.Kind))
-	}
-	return format
-}
-
 // WithoutFingerprints returns a copy of the model for sharing: it has no hashes of the training rows, and the column ranges
-// on its model card are rounded. Releases before 0.4.0 accept only inputs within those ranges.
+// on its model card are rounded.
 func (m *Model) WithoutFingerprints() *Model {
 	other := *m
 	other.trained, other.card = nil, m.card.Rounded()
@@ -83,7 +66,7 @@ func (m *Model) SaveCopy(w io.Writer) error { return m.WithoutFingerprints().Sav
 func (m *Model) Save(w io.Writer) error {
 	f := modelFile[ml.Card, algorithms.Classifier]{
 		Format:         fileFormat,
-		Version:        m.Format(),
+		Version:        modelfile.Format,
 		Card:           m.card,
 		Calibration:    m.calibration,
 		Trained:        m.trained,
@@ -124,14 +107,14 @@ func Load(r io.Reader) (*Model, error) {
 	if f.Format != fileFormat {
 		return nil, errors.New("this is not a Caucus model file")
 	}
-	if f.Version < 1 || f.Version > fileVersion {
-		return nil, fmt.Errorf("the model was saved by a newer version of Caucus (format %d, this one reads up to %d): update Caucus, or retrain it", f.Version, fileVersion)
+	if f.Version < 1 || f.Version > modelfile.Format {
+		return nil, fmt.Errorf("the model was saved by a newer version of Caucus (format %d, this one reads up to %d): update Caucus, or retrain it", f.Version, modelfile.Format)
 	}
 	var card ml.Card
 	if len(f.Card) > maxCard || json.Unmarshal(f.Card, &card) != nil || slices.ContainsFunc(card.Columns, ml.Column.IsOverfull) {
 		return nil, errors.New("the model file is damaged: it has no valid model card")
 	}
-	card = card.WithZeroCounts() // lent copies and files from before 0.4.0 have no category counts
+	card = card.WithZeroCounts() // the file may have no category counts, as in a lent copy
 	card.Spelling = f.Spelling
 	classifier, err := loadClassifier(card, f.Classifier)
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/reach"
 	"caucus/ml"
+	"caucus/ml/modelfile"
 	"caucus/ml/train"
 	"caucus/node/model/lent"
 	"caucus/node/scoring/heldout"
@@ -22,9 +23,8 @@ import (
 )
 
 const (
-	fileFormat  = "caucus model" // the same as in model files
-	fileVersion = 12
-	maxFile     = (maxManifest + lent.MaxSize + maxVotes) * 3 / 2 // bytes of JSON, in which the parts are base64
+	fileFormat = "caucus model"                                  // the same as in model files
+	maxFile    = (maxManifest + lent.MaxSize + maxVotes) * 3 / 2 // bytes of JSON, in which the parts are base64
 )
 
 // exportFile is a signed model as gzipped JSON.
@@ -41,7 +41,7 @@ type exportFile struct {
 func WriteFile(key *identity.Key, name string, card team.Card, model []byte, votes *heldout.Votes) ([]byte, error) {
 	card.Credit, card.KeepsTest, card.HandsOut, card.Asks = nil, false, "", ""
 	votes.ForFile(&card)
-	f := exportFile{Format: fileFormat, Version: fileVersion, Model: model, Votes: votes.Seal(key.ID())}
+	f := exportFile{Format: fileFormat, Version: modelfile.Format, Model: model, Votes: votes.Seal(key.ID())}
 	f.Manifest = manifest{Name: name, Card: card, ModelSum: sumOf(f.Model), VotesSum: sumOf(f.Votes)}.signedBy(key).signed
 	var packed bytes.Buffer
 	z := gzip.NewWriter(&packed)
@@ -58,8 +58,8 @@ func ReadFile(packed []byte) (*SignedModel, error) {
 	}
 	var f exportFile
 	err = cmp.Or(err, json.Unmarshal(text, &f))
-	if f.Version > fileVersion {
-		return nil, fmt.Errorf("it was saved by a newer version of caucus (format %d, this one reads up to %d): update caucus", f.Version, fileVersion)
+	if f.Version > modelfile.Format {
+		return nil, fmt.Errorf("it was saved by a newer version of caucus (format %d, this one reads up to %d): update caucus", f.Version, modelfile.Format)
 	}
 	if err != nil {
 		return nil, errors.New("the file is damaged or truncated. Ask for it again")

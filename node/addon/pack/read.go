@@ -16,6 +16,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/modelfile"
 	"caucus/node/api"
 	"caucus/node/model/lent"
 	"caucus/node/team"
@@ -73,8 +74,8 @@ func read(packed []byte) (*file, *team.Facts, error) {
 		return nil, nil, fmt.Errorf("the packed team is too large: its models may total about %d MB. Lend smaller ones, such as --model boost", maxSize*3/4>>20)
 	}
 	var f file
-	if err = cmp.Or(err, json.Unmarshal(text, &f)); f.Version > version {
-		return nil, nil, fmt.Errorf("the team was packed by a newer version of caucus (format %d, this one reads up to %d): update caucus", f.Version, version)
+	if err = cmp.Or(err, json.Unmarshal(text, &f)); f.Version > modelfile.Format {
+		return nil, nil, fmt.Errorf("the team was packed by a newer version of caucus (format %d, this one reads up to %d): update caucus", f.Version, modelfile.Format)
 	}
 	var facts team.Facts
 	if err == nil {
@@ -134,7 +135,7 @@ func (f file) facts() (team.Facts, error) {
 	return facts, cmp.Or(form.Check(), checkMeans(facts))
 }
 
-// redacted hides the categories on a model card from before release 0.4.0. Such a card lists even rare categories, which
+// redacted hides the categories on a model card that was packed unredacted. Such a card lists even rare categories, which
 // could identify a person. card.Groups keeps its own list, because its cluster centroids have one value per category.
 func redacted(card team.Card) team.Card {
 	if card.Least > 0 {

@@ -40,7 +40,7 @@ func TestBadFilesAreRefused(t *testing.T) {
 	with := func(old, other string) []byte { return zip(bytes.Replace(text, []byte(old), []byte(other), 1)) }
 	for want, bad := range map[string][]byte{
 		"damaged: unexpected EOF":     file[:len(file)/2],
-		"update caucus":               with(`"version":3`, `"version":10`),
+		"update caucus":               with(`"version":3`, `"version":13`),
 		"weights are out of range":    with(`"power":`, `"power":-`),
 		"the model of":                with(`"model":"H4sI`, `"model":"AAAA`),
 		"do not match its model card": with(`"setosa"`, `"rose"`),

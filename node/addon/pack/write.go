@@ -28,8 +28,7 @@ import (
 )
 
 const (
-	format  = "caucus model" // same as in single-model files, so that an older release recognises the file and asks for an update
-	version = 9              // newest format; Write uses the oldest one that can hold the team
+	format = "caucus model" // as in all model files
 
 	// Limits on the memory that an untrusted file can use.
 	maxSize   = 60 << 20 // bytes of JSON
@@ -43,10 +42,10 @@ type file struct {
 	Learned team.LearnedWeights `json:"trust"`
 	Columns []ml.Column         `json:"columns"` // the packing node's columns, which give the order of values sent without names
 	LeftOut []int               `json:"left_out,omitempty"`
-	Fixed   api.FixedWeights    `json:"weights,omitempty"` // replaces Learned; since format 9
+	Fixed   api.FixedWeights    `json:"weights,omitempty"` // replaces Learned
 	Members []json.RawMessage   `json:"members"`           // when the file is loaded, the first member plays the local node (View.Self)
 
-	Spelling ml.Spelling `json:"spelling,omitzero"` // that of the packing node; releases before 0.11.0 ignore it
+	Spelling ml.Spelling `json:"spelling,omitzero"` // that of the packing node
 }
 
 type member struct {
@@ -68,7 +67,6 @@ type Own struct {
 func Write(v *team.View, own Own, policy Policy) (*api.Pack, error) {
 	out := &api.Pack{Learnt: len(v.Learned.Of) > 0}
 	var members []member
-	minVersion := 3
 	ids := map[identity.ID]identity.ID{}
 	for _, m := range v.Known() {
 		copied, err := lentModelOf(v, m, own, policy)
@@ -78,9 +76,6 @@ func Write(v *team.View, own Own, policy Policy) (*api.Pack, error) {
 		}
 		if m == v.Self {
 			out.Notes = policy.Warnings()
-		}
-		if m.IsConverted() {
-			minVersion = 4 // release 0.3.0 would mix up the members' different units
 		}
 		ids[m.ID] = idOf(len(members))
 		card := m.Original()
@@ -101,10 +96,7 @@ func Write(v *team.View, own Own, policy Policy) (*api.Pack, error) {
 		return nil, fmt.Errorf("there is no model to pack. %s", strings.Join(out.Missing, ". "))
 	}
 	out.OmittedWeight = omittedWeight(v, ids)
-	if v.Schema.IsImageModel() {
-		minVersion = 5
-	}
-	f := file{Format: format, Version: minVersion, Learned: v.Learned, Columns: v.Schema.Columns, LeftOut: v.Schema.LeftOut}
+	f := file{Format: format, Version: modelfile.Format, Learned: v.Learned, Columns: v.Schema.Columns, LeftOut: v.Schema.LeftOut}
 	f.Spelling = v.Schema.Spelling
 	if v.IsFixed() {
 		if err := f.fixWeights(v, ids); err != nil {
@@ -166,7 +158,6 @@ func (f *file) renumberWeights(ids map[identity.ID]identity.ID) {
 	for _, id := range old.Muted {
 		if ids[id] != "" {
 			f.Learned.Muted = append(f.Learned.Muted, ids[id])
-			f.Version = 9 // earlier releases would count its vote
 		}
 	}
 	for _, id := range old.Disbelieved {
@@ -180,15 +171,12 @@ func (f *file) renumberWeights(ids map[identity.ID]identity.ID) {
 	for _, same := range copies {
 		for i := 0; i < len(same) && len(same) > 1; i++ {
 			f.Learned.CopyOf[same[i]] = slices.Min(same)
-			f.Version = 9 // earlier releases would give each copy a whole vote
 		}
 	}
 }
 
-// fixWeights saves the fixed weights of the packed members, which are the keys of ids. Releases before 0.9.0 would
-// ignore them, so they must refuse the file.
+// fixWeights saves the fixed weights of the packed members, which are the keys of ids.
 func (f *file) fixWeights(v *team.View, ids map[identity.ID]identity.ID) error {
-	f.Version = 9
 	f.Fixed = api.FixedWeights{}
 	hasWeight := false
 	var first *team.Member
@@ -243,7 +231,7 @@ func lentModelOf(v *team.View, m *team.Member, own Own, policy Policy) (*team.Le
 		return nil, errors.New("it came as an exported model file, which is not passed on. " +
 			"To pack it, its owner must join your team with --lend. Until then, predict with this node")
 	case m.Lent != nil:
-		profile := cmp.Or(m.Lent.Profile, m.Profile) // a copy from before 0.7.0 has no card of its own
+		profile := cmp.Or(m.Lent.Profile, m.Profile) // an unsigned copy has no card of its own
 		return m.Lent, policy.CheckBorrowed(m.ID, profile.Card.Card)
 	case m != v.Self && m.Profile != nil && m.Lends:
 		return nil, errors.New("it has not lent this node a usable copy yet. See: caucus members")
