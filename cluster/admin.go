@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"bytes"
-	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -138,7 +137,7 @@ func (c *Cluster) found() error {
 	}
 	c.admin = adminState{pin: pin{ID: c.self, Name: folder.Name()}}
 	c.forgetRecords()
-	if err := cmp.Or(folder.ProtectAdmin(), c.save()); err != nil { // a pin without its token does no harm
+	if err := c.save(); err != nil { // a pin without its token does no harm
 		return err
 	}
 	return folder.SetToken(identity.NewTokenOf(c.self), 0)

@@ -93,7 +93,6 @@ func (c *Cluster) load() {
 		return
 	}
 	c.saved[contactsFile] = string(b) // so that a restart needs no free disk space
-	token, _ := c.config.Folder.Token()
 	for _, saved := range contacts {
 		seen, _ := time.Parse(time.DateOnly, saved.Seen)
 		if id, err := identity.ParseID(string(saved.ID)); err == nil {
@@ -103,9 +102,6 @@ func (c *Cluster) load() {
 			k.NeverMet = saved.NeverMet
 			k.lastRelay = saved.Relay
 			k.provedToken = saved.Proved
-			if saved.Proved == "" && !saved.Missed && !saved.NeverMet { // saved by a release before 0.11.0
-				k.provedToken = ledger.IDOf(token)
-			}
 			for _, url := range saved.Typed {
 				c.typed[url] = true
 			}

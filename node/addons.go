@@ -84,19 +84,19 @@ func (c Config) isRemoteStudent() bool {
 }
 
 func (c Config) labelsConfig() labels.Config {
-	config := labels.Config{From: c.LabelsFrom, Here: c.Here, WasHere: c.WasHere, KeepsTest: c.keepsTest()}
-	config.Drop = slices.Clone(c.Drop)
+	config := labels.Config{
+		From:        c.LabelsFrom,
+		Drop:        slices.Clone(c.Drop),
+		FormerNames: c.FormerNames(),
+		Here:        c.Here,
+		KeepsTest:   c.keepsTest(),
+	}
 	if c.Table == nil {
 		return config
 	}
-	config.LegacyNames = c.Table.LegacyNames
-	features := ml.Names(c.Model.Card().Columns)
-	for legacy, name := range c.Table.LegacyNames {
-		if slices.Contains(c.Drop, name) {
-			config.Drop = append(config.Drop, legacy)
-		}
-		if legacy != name && slices.Contains(features, legacy) { // a model file keeps the names that it was trained on
-			config.LegacyNames = nil
+	for former, name := range c.Table.FormerNames {
+		if slices.Contains(c.Drop, name) { // a stored row may have kept the former names
+			config.Drop = append(config.Drop, former)
 		}
 	}
 	return config

@@ -86,8 +86,6 @@ type Config struct {
 	ServerURL     string           // where an external model runs; the node leaves its port free
 	AvoidsOldTeam bool             // see cluster.Config
 
-	WasHere bool // the node last ran with Here, so labelled rows of releases before 0.9.0 stay local
-
 	privacy.Switches
 }
 
@@ -120,6 +118,20 @@ func (c Config) OpenFolder() (*state.Folder, error) {
 		}
 	}
 	return m.Disk.OpenFolder(c.StateRoot, cmp.Or(c.Name, "node"))
+}
+
+// FormerNames returns the table's dataset.FormerNames, unless the model still uses those: a model file keeps the names
+// that it was trained on.
+func (c Config) FormerNames() map[string]string {
+	if c.Table == nil {
+		return nil
+	}
+	for _, feature := range ml.Names(c.Model.Card().Columns) {
+		if name, isFormer := c.Table.FormerNames[feature]; isFormer && name != feature {
+			return nil
+		}
+	}
+	return c.Table.FormerNames
 }
 
 // classShares returns each class's share of the training table, or nil.

@@ -131,6 +131,9 @@ func (n *Node) openFolder(c *Config) (err error) {
 	if c.Port == nil {
 		n.onClose(n.folder.Close)
 	}
+	if !n.folder.IsMigrated() {
+		return fmt.Errorf("the state directory %s has an older format, and must be migrated first", n.folder.Path(""))
+	}
 	n.folder.Rename(c.ShownName())
 	return nil
 }

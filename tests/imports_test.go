@@ -35,6 +35,7 @@ var layers = [][]string{
 	{"node/export"},
 	{"node"},
 	{"internal/settings", "internal/terminal"},
+	{"internal/migrate"},
 	{"internal/agent", "internal/aggregate"},
 	{"internal/cli"},
 	{"cmd/caucus"},

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"caucus/cluster/state"
+	"caucus/internal/migrate"
 	"caucus/ml"
 	"caucus/ml/train"
 	"caucus/node/addon/labels"
@@ -66,6 +67,9 @@ func TestStoredFolder(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer folder.Close()
+	if err := migrate.Folder(folder, migrate.Start{}); err != nil {
+		t.Fatal(err)
+	}
 	if id := folder.Key().ID(); id != "dx4x52qni7svxtfrizue564cgjdc73zs" {
 		t.Errorf("the node is %s now", id)
 	}

@@ -20,6 +20,7 @@ import (
 
 	"caucus/cluster/ledger"
 	"caucus/cluster/state"
+	"caucus/internal/migrate"
 	"caucus/internal/settings"
 	"caucus/ml"
 	"caucus/ml/images"
@@ -125,7 +126,7 @@ func (r release) checkModels(t *testing.T) {
 }
 
 func (r release) checkSettings(t *testing.T) {
-	l := settings.ReadLast(r.path("state/nodes/ana"))
+	l := settings.ReadLast(migrate.Peek(r.path("state/nodes/ana")))
 	target, _, _ := strings.Cut(r.model, "-")
 	for k, want := range r.settings {
 		if got := l.Effective.Text(k); got != want {
@@ -211,7 +212,7 @@ func TestStoredSettingsKeepTheirSources(t *testing.T) {
 		{"nora", settings.FromShare, map[settings.Key]string{"drop": "keeper", "groups": "8", "here": "true", "members-only": "true"}},
 	} {
 		t.Run(c.node+" "+string(c.source), func(t *testing.T) {
-			last := settings.ReadLast(format10.path("state/nodes/" + c.node))
+			last := settings.ReadLast(migrate.Peek(format10.path("state/nodes/" + c.node)))
 			for k, want := range c.values {
 				if got, source := last.Effective.Text(k), last.Effective.Source(k); got != want || source != c.source {
 					t.Errorf("--%s is %q from %q, want %q", k, got, source, want)
@@ -226,10 +227,10 @@ func TestStoredSettingsKeepTheirSources(t *testing.T) {
 
 func TestStoredJoinIsStillPending(t *testing.T) {
 	folder := format10.path("state/nodes/jo")
-	if links := settings.ReadLast(folder).Joining; len(links) != 1 || !strings.Contains(links[0], ":5746/#join=") {
+	if links := settings.ReadLast(migrate.Peek(folder)).Joining; len(links) != 1 || !strings.Contains(links[0], ":5746/#join=") {
 		t.Errorf("she is joining %q", links)
 	}
-	if before := settings.ReadBeforeJoin(folder); before.Joining != nil || before.Effective.MembersOnly {
+	if before := settings.ReadBeforeJoin(migrate.Peek(folder)); before.Joining != nil || before.Effective.MembersOnly {
 		t.Errorf("before the join, she had %+v", before.Record)
 	}
 }
@@ -362,7 +363,7 @@ func TestFolderOfALaterRelease(t *testing.T) {
 		t.Fatal(err)
 	}
 	secret, _ := os.ReadFile(folder.Path("secret.json"))
-	if err := folder.Write("secret.json", bytes.Replace(secret, []byte(`"format":2`), []byte(`"format":12`), 1)); err != nil {
+	if err := folder.Write("secret.json", bytes.Replace(secret, []byte(`"format":12`), []byte(`"format":13`), 1)); err != nil {
 		t.Fatal(err)
 	}
 	folder.Close()
@@ -400,6 +401,10 @@ func (r release) startAna(t *testing.T, root string) *api.Client {
 func startWith(t *testing.T, file string, c node.Config) *api.Client {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	c.Model, c.Listen, c.For = must(train.Load(bytes.NewReader(must(os.ReadFile(file))))), "127.0.0.1:0", api.ForAnyone
+	c.Folder = must(c.OpenFolder())
+	if err := migrate.Folder(c.Folder, migrate.Start{}); err != nil {
+		t.Fatal(err)
+	}
 	c.DrainTimeout = time.Millisecond // no request is in flight when the test ends
 	n := must(node.Start(t.Context(), c))
 	t.Cleanup(func() { n.Close() })

@@ -44,20 +44,19 @@ type secret struct {
 	Key    []byte `json:"key"`
 	Token  []byte `json:"token"`
 	Number uint64 `json:"number"`         // sequence number of the token; grows with each removal of a member
-	Format int    `json:"format"`         // format version of the whole folder; 0 in release 0.1.0
-	Made   int    `json:"made,omitempty"` // newestFormat of the program that created the folder; 0 before 0.3.0
+	Format int    `json:"format"`         // format version of the whole folder
+	Made   int    `json:"made,omitempty"` // Format of the program that created the key
 
-	Rotations uint64 `json:"rotations,omitempty"` // how often the password was replaced; since 0.8.0
+	Rotations uint64 `json:"rotations,omitempty"` // how often the password was replaced
 }
 
 const (
-	secretFile   = "secret.json"
-	folderFormat = 2  // the default format; needFormat raises it
-	newestFormat = 11 // began with 0.11.0
+	secretFile = "secret.json"
+	lockFile   = "lock"
 )
 
-// PrivacyFormat is the format that Protect sets.
-const PrivacyFormat = 4
+// Format is the format version that this program writes. Package migrate brings an older folder to it.
+const Format = 12
 
 // OpenFolder opens root/name, or root/name-2 and so on if a running node uses that one. At
 // the first start it makes a key and a token.
@@ -84,10 +83,10 @@ func (d Disk) OpenFree(root, folder string) (*Folder, error) {
 	if err := os.MkdirAll(f.path, 0o700); err != nil {
 		return nil, CannotWrite(f.path, err)
 	}
-	f.lock = flock.New(f.Path("lock"))
+	f.lock = flock.New(f.Path(lockFile))
 	free, err := f.tryLock()
 	if err != nil {
-		return nil, CannotWrite(f.Path("lock"), err)
+		return nil, CannotWrite(f.Path(lockFile), err)
 	}
 	if !free {
 		return nil, nil
@@ -106,7 +105,7 @@ func OpenFolder(root, name string) (*Folder, error) { return Disk(Replace).OpenF
 // AwaitUnlocked waits until no process uses the state directory at path. It blocks instead of polling, since a node
 // that found the lock taken by a poll would start as a new one.
 func AwaitUnlocked(ctx context.Context, path string) error {
-	lock := flock.New(filepath.Join(path, "lock"))
+	lock := flock.New(filepath.Join(path, lockFile))
 	done := make(chan error, 1)
 	go func() { done <- errors.Join(lock.RLock(), lock.Unlock()) }()
 	select {
@@ -129,17 +128,21 @@ func CheckName(name string) error {
 }
 
 func (f *Folder) load() error {
-	err := f.read()
-	if errors.Is(err, fs.ErrNotExist) {
-		f.key = identity.Generate()
-		f.secret.Key, f.secret.Made = f.key.Seed(), newestFormat
-		f.derivePasswords()
-		return f.SetToken(identity.NewToken(), 0)
+	if err := f.read(); !errors.Is(err, fs.ErrNotExist) {
+		return err
 	}
-	if err == nil && f.secret.Format < folderFormat {
-		_ = f.SetToken(f.Token()) // saves the new format number; a failed write is retried later
+	f.key = identity.Generate()
+	f.secret = secret{Key: f.key.Seed(), Made: Format}
+	if f.isEmpty() { // otherwise only the key was deleted, and the other files may have any format
+		f.secret.Format = Format
 	}
-	return err
+	f.derivePasswords()
+	return f.SetToken(identity.NewToken(), 0)
+}
+
+func (f *Folder) isEmpty() bool {
+	files, err := os.ReadDir(f.path)
+	return err == nil && len(files) == 1 && files[0].Name() == lockFile
 }
 
 // Secrets are what Peek reads.
@@ -147,6 +150,8 @@ type Secrets struct {
 	Key      *identity.Key
 	Token    identity.Token
 	Password string
+	Format   int // of the folder
+	Made     int // the format of the program that created the key, or 0 if that did not save it
 }
 
 // Peek reads the secrets of a state directory without locking it, so it works while the node runs.
@@ -155,7 +160,13 @@ func Peek(path string) (Secrets, error) {
 	if err := f.read(); err != nil {
 		return Secrets{}, err
 	}
-	return Secrets{f.key, identity.Token(f.secret.Token), f.Password()}, nil
+	return Secrets{
+		Key:      f.key,
+		Token:    identity.Token(f.secret.Token),
+		Password: f.Password(),
+		Format:   f.secret.Format,
+		Made:     f.secret.Made,
+	}, nil
 }
 
 func (f *Folder) read() error {
@@ -166,7 +177,7 @@ func (f *Folder) read() error {
 	if err := json.Unmarshal(b, &f.secret); err != nil || len(f.secret.Key) != ed25519.SeedSize || len(f.secret.Token) != len(identity.Token{}) {
 		return fmt.Errorf("%s is damaged. Delete it: then this node starts as a new one and must join its team again", f.Path(secretFile))
 	}
-	if f.secret.Format > newestFormat {
+	if f.secret.Format > Format {
 		return fmt.Errorf("the state directory %s was written by a newer Caucus: update this one", f.path)
 	}
 	f.key = identity.KeyFromSeed(f.secret.Key)
@@ -204,16 +215,13 @@ func (f *Folder) Password() string { return (*f.passwords.Load())[0] }
 // OldPasswords returns the passwords that RotatePassword has replaced. The caller must not change them.
 func (f *Folder) OldPasswords() []string { return (*f.passwords.Load())[1:] }
 
-// RotatePassword replaces the password, unless saving fails. Releases before 0.8.0 then refuse the folder, since they would
-// accept the first password again.
+// RotatePassword replaces the password, unless saving fails.
 func (f *Folder) RotatePassword() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	before := f.secret
-	f.secret.Rotations, f.secret.Format = before.Rotations+1, max(before.Format, 8)
-	if err := f.save(); err != nil {
-		f.secret = before
-		_ = f.save() // replaces the content that would be retried
+	next := f.secret
+	next.Rotations++
+	if err := f.replaceSecret(next); err != nil {
 		return err
 	}
 	f.derivePasswords()
@@ -231,64 +239,38 @@ func (f *Folder) Token() (identity.Token, uint64) {
 func (f *Folder) SetToken(token identity.Token, number uint64) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.secret.Token, f.secret.Number, f.secret.Format = token[:], number, max(f.secret.Format, folderFormat)
+	f.secret.Token = token[:]
+	f.secret.Number = number
 	return f.save()
 }
 
-// Upgrade makes releases before 0.3.0 refuse the folder. Call it before writing files that they would damage or misread.
-func (f *Folder) Upgrade() error { return f.needFormat(3) }
-
-// Protect makes releases before 0.4.0 refuse the folder. They would ignore --here and --members-only.
-func (f *Folder) Protect() error { return f.needFormat(PrivacyFormat) }
-
-// ProtectImages makes releases before 0.5.0 refuse the folder. They would give labelled pictures to members.
-func (f *Folder) ProtectImages() error { return f.needFormat(5) }
-
-// ProtectTest makes releases before 0.7.0 refuse the folder. They would not know which rows belong to the hidden test.
-func (f *Folder) ProtectTest() error { return f.needFormat(7) }
-
-// ProtectLentPredictions makes releases before 0.7.0 refuse the folder. They would ignore --answers, and so give
-// teammates the model itself instead of only its predictions.
-func (f *Folder) ProtectLentPredictions() error { return f.needFormat(7) }
-
-// ProtectColumnNames makes releases before 0.8.0 refuse the folder. They would give the table's columns other names
-// than its labelled rows have, and so not apply --drop to those.
-func (f *Folder) ProtectColumnNames() error { return f.needFormat(8) }
-
-// ProtectLocalLabels makes releases before 0.9.0 refuse the folder. They would send rows labelled under --here.
-func (f *Folder) ProtectLocalLabels() error { return f.needFormat(9) }
-
-// ProtectContract makes releases before 0.9.0 refuse the folder. They would ignore --reply, and print a curl command.
-func (f *Folder) ProtectContract() error { return f.needFormat(9) }
-
-// ProtectAdmin makes releases before 0.9.0 refuse the folder. They would not sign this administrator's removals.
-func (f *Folder) ProtectAdmin() error { return f.needFormat(9) }
-
-// Format returns the format version of the folder.
-func (f *Folder) Format() int {
+// IsMigrated reports whether the folder has the current format. A node cannot start on any other.
+func (f *Folder) IsMigrated() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.secret.Format
+	return f.secret.Format == Format
 }
 
-// needFormat raises the folder's format. It returns nil only if that format is on disk.
-func (f *Folder) needFormat(format int) error {
+// MarkMigrated records that all files have the current format. After an error, the folder keeps its old one.
+func (f *Folder) MarkMigrated() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.secret.Format >= format {
-		return nil
-	}
-	before := f.secret.Format
-	f.secret.Format = format
+	next := f.secret
+	next.Format = Format
+	return f.replaceSecret(next)
+}
+
+// replaceSecret saves next, or else keeps the old secret. The caller must hold f.mu.
+func (f *Folder) replaceSecret(next secret) error {
+	before := f.secret
+	f.secret = next
 	err := f.save()
 	if err != nil {
-		f.secret.Format = before
+		f.secret = before
+		_ = f.save() // replaces the content that would be retried
 	}
 	return err
 }
-
-// IsOld reports whether a release before 0.3.0 has made the folder.
-func (f *Folder) IsOld() bool { return f.secret.Made == 0 }
 
 func (f *Folder) save() error {
 	b, err := json.Marshal(f.secret)

@@ -1,10 +1,8 @@
 package state_test
 
 import (
-	"errors"
 	"os"
 	"strings"
-	"sync/atomic"
 	"testing"
 
 	"caucus/cluster/identity"
@@ -64,25 +62,5 @@ func TestRenameWhileInUse(t *testing.T) {
 	f.Rename("ben")
 	if during := <-read; during != "ana" && during != "ben" || f.Name() != "ben" {
 		t.Errorf("the name was %q, and is %q", during, f.Name())
-	}
-}
-
-func TestFormatUpgradeKeepsFailingOnFullDisk(t *testing.T) {
-	var isFull atomic.Bool
-	folder, err := state.Disk(func(path string, data []byte) error {
-		if isFull.Load() {
-			return errors.New("disk full")
-		}
-		return state.Replace(path, data)
-	}).OpenFolder(t.TempDir(), "ana")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer folder.Close()
-	isFull.Store(true)
-	for attempt := range 2 {
-		if folder.ProtectLocalLabels() == nil {
-			t.Errorf("attempt %d succeeded on a full disk", attempt+1)
-		}
 	}
 }

@@ -85,8 +85,8 @@ func CannotWrite(path string, err error) error {
 	return fmt.Errorf("cannot write %s: %w. Check the free disk space and the permissions", path, err)
 }
 
-// halfWritten matches the temporary files of Replace. Before 0.4.0, their names ended in a random number.
-var halfWritten = regexp.MustCompile(`\.\d+\.tmp$|\.\d{9,10}$`)
+// halfWritten matches the temporary files of Replace.
+var halfWritten = regexp.MustCompile(`\.\d+\.tmp$`)
 
 // removeHalfWritten deletes temporary files left by a killed node, since they may contain labelled rows.
 func removeHalfWritten(folder string) {

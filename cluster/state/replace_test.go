@@ -13,11 +13,10 @@ import (
 func TestOpenFolderRemovesLeftoverTempFiles(t *testing.T) {
 	root := t.TempDir()
 	stays := map[string]bool{
-		"labels.jsonl.71.tmp":     false,
-		"labels.jsonl.3016459288": false, // a temporary file of 0.3.0
-		"labels.jsonl":            true,
-		"labels.jsonl.1":          true,
-		"labels.jsonl.20260131":   true,
+		"labels.jsonl.71.tmp":   false,
+		"labels.jsonl":          true,
+		"labels.jsonl.1":        true,
+		"labels.jsonl.20260131": true,
 	}
 	if err := os.Mkdir(filepath.Join(root, "ana"), 0o700); err != nil {
 		t.Fatal(err)

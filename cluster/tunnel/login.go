@@ -113,7 +113,7 @@ func (s server) checkKey(folder *state.Folder, shown ssh.PublicKey) error {
 	switch keys[s.address()] {
 	case key:
 		return nil
-	case "", ssh.FingerprintSHA256(shown): // first use, or 0.3.0 saved the certificate's fingerprint
+	case "", ssh.FingerprintSHA256(shown): // first use, or the saved fingerprint is that of the key's certificate
 		keys[s.address()] = key
 		b, _ = json.MarshalIndent(keys, "", " ") // cannot fail for a map of strings
 		return folder.Write(serversFile, b)

@@ -67,9 +67,6 @@ func (h *Host) openDraft(ctx context.Context, config node.Config, model spec, pa
 	if err := config.CheckFounder(); err != nil {
 		return draft{}, terminal.WithCode(terminal.ExitUsage, err)
 	}
-	if err := h.protectFolder(&config, model); err != nil {
-		return draft{}, err
-	}
 	taken, err := h.followTeam(ctx, config, &model)
 	if err != nil {
 		return draft{}, err
@@ -85,30 +82,12 @@ func (h *Host) openDraft(ctx context.Context, config node.Config, model spec, pa
 		return draft{}, err
 	}
 	d, err := h.openModelAndTest(ctx, draft{Config: config, parent: parent}, model, past, len(config.Join) > 0 || cluster.HasMembers(config.Folder))
-	if err == nil && model.StatesContract() {
-		err = config.Folder.ProtectContract()
-	}
 	if err != nil {
 		return d, err
 	}
 	d.HiddenTest.Takes, d.HiddenTest.Taken = taken.Takes, taken.Taken
 	d.unanswered = model.unanswered
 	return d, nil
-}
-
-// protectFolder makes releases that would ignore these settings refuse the folder, and sets config.WasHere.
-func (h *Host) protectFolder(config *node.Config, model spec) error {
-	mayHaveBeenHere := config.Here || model.given.Has(settings.Here) || h.isChild
-	config.WasHere = resume.WasLocalOnly(model.last, config.Folder, mayHaveBeenHere) // before Protect changes the format
-	if config.Here || config.MembersOnly {
-		if err := config.Folder.Protect(); err != nil {
-			return err
-		}
-	}
-	if model.Answers != "" {
-		return config.Folder.ProtectLentPredictions()
-	}
-	return nil
 }
 
 // assemble completes a node's configuration. Every command that starts a node calls it. So does Preview, so that its

@@ -166,7 +166,7 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 		return nil, err
 	}
 	asked.Typed = typed.Without(settings.Name) // --name selects the state directory, which stays
-	last := settings.ReadLast(h.folder.Path(""))
+	last := settings.ReadLast(h.folder)
 	last.Record = h.plan.Record
 	last.Notes = nil
 	last = resume.CancelJoin(h.folder, last, asked)

@@ -17,6 +17,7 @@ import (
 
 	"caucus/cluster/state"
 	"caucus/internal/agent/resume"
+	"caucus/internal/migrate"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/internal/terminal/describe"
@@ -77,6 +78,10 @@ func (h *Host) serveChild(ctx context.Context, c Command, given node.Config) err
 		return err
 	}
 	defer folder.Close()
+	if err := migrate.Folder(folder, migrate.Start{SuggestsHere: true}); err != nil {
+		return err
+	}
+	root := migrate.Root(given.StateRoot)
 	n := &notebook{runner: h.newRunner(folder, c.Change), folderName: folder.Name()}
 	n.owner = n
 	isNew := !slices.ContainsFunc(before, func(f os.DirEntry) bool { return strings.EqualFold(f.Name(), folder.Name()) })
@@ -84,7 +89,7 @@ func (h *Host) serveChild(ctx context.Context, c Command, given node.Config) err
 		_ = folder.Write(shownName, []byte(name)) // ignore the error: the node is then named after its folder
 	}
 	if isNew && len(given.Join) == 0 && given.Token == nil {
-		n.leftBehind = h.stoppedNotebooks(given.StateRoot, before)
+		n.leftBehind = h.stoppedNotebooks(root, before)
 	}
 	stdin := bufio.NewReader(os.Stdin)
 	if n.parent, err = c.Parent.read(stdin); err != nil {
@@ -93,10 +98,10 @@ func (h *Host) serveChild(ctx context.Context, c Command, given node.Config) err
 	ctx = n.parent.follow(ctx, stdin, c.Parent.HeldOut, cleanUp)
 	c.Change.Typed = n.parent.arguments(c.Change.Typed)
 	n.parent.person = c.Change.Typed.Person
-	last := resume.CancelJoin(folder, settings.ReadLast(folder.Path("")), c.Change)
-	c.Change.Related = []settings.Settings{last.RestrictionsByName(given.StateRoot, given.Name)}
+	last := resume.CancelJoin(folder, settings.ReadLast(folder), c.Change)
+	c.Change.Related = []settings.Settings{last.RestrictionsByName(root, given.Name)}
 	if hasRun := last.Port != ""; !hasRun {
-		for _, other := range settings.ReadFolders(given.StateRoot) {
+		for _, other := range root.All() {
 			n.othersDrop = append(n.othersDrop, other.Effective.Drop...)
 		}
 	}
@@ -137,10 +142,10 @@ func (p fromParent) arguments(typed settings.Settings) settings.Settings {
 }
 
 // stoppedNotebooks returns the stopped notebook nodes that have teammates, so that the user can go back to one.
-func (h *Host) stoppedNotebooks(root string, folders []os.DirEntry) (names []string) {
+func (h *Host) stoppedNotebooks(root settings.Root, folders []os.DirEntry) (names []string) {
 	running, _ := api.FindRunning(h.Machine) // ignore the error: at worst, running nodes are listed too
 	for _, f := range folders {
-		l := settings.ReadLast(filepath.Join(root, f.Name()))
+		l := root.Node(f.Name())
 		runs := func(r api.Running) bool { return r.Password == l.Password }
 		if len(l.Teammates) > 0 && !l.WasServed() && !slices.ContainsFunc(running, runs) {
 			names = append(names, f.Name())
@@ -228,7 +233,7 @@ func (n *notebook) record(p *plan, _ ml.Card) settings.Record {
 
 func (n *notebook) save(p *plan) {
 	write := p.Record.Write
-	old := settings.ReadBeforeJoin(p.Last.Path)
+	old := settings.ReadBeforeJoin(n.folder)
 	flags := p.Record.Saved().Flags()
 	isSame := old.Saved().Flags() == flags && p.Last.Saved().Flags() == flags // those differ after an interrupted start
 	if isSame && (flags == "" || old.Name == p.Record.Name) {

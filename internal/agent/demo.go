@@ -16,6 +16,7 @@ import (
 	"caucus/cluster/state"
 	"caucus/internal/agent/loader"
 	"caucus/internal/agent/resume"
+	"caucus/internal/migrate"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/ml/dataset"
@@ -218,6 +219,9 @@ func (h *Host) demoConfig(ctx context.Context, demo Demo, s demoNode, root, port
 	config.Setup.Fixed = `"caucus up" is only a demo. For a node of your own, press Ctrl-C and run: ` + resume.Command("")
 	config = h.assemble(draft{Config: config}, settings.Defaults())
 	if config.Folder, err = config.OpenFolder(); err != nil {
+		return config, err
+	}
+	if err := migrate.Folder(config.Folder, migrate.Start{}); err != nil {
 		return config, err
 	}
 	return config, config.Folder.Write("port", []byte(port)) // the node tries its saved port first

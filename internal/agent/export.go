@@ -9,6 +9,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
 	"caucus/internal/agent/resume"
+	"caucus/internal/migrate"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/internal/terminal/describe"
@@ -25,7 +26,7 @@ func (h *Host) Export(ctx context.Context, c settings.Change, defaultName string
 	var none settings.Last
 	c.Related = none.OthersWithTable(given, h.savedNodes())
 	if root, err := h.Machine.Folder("nodes"); err == nil {
-		c.Related = append(c.Related, none.RestrictionsByName(root, cmp.Or(given.Name, defaultName)))
+		c.Related = append(c.Related, none.RestrictionsByName(migrate.Root(root), cmp.Or(given.Name, defaultName)))
 	}
 	decided := resume.Decide(nil, &none, c)
 	if !decided.Inherited.IsEmpty() {
@@ -64,5 +65,5 @@ func (h *Host) savedNodes() []*settings.Last {
 	if err != nil {
 		return nil // without a home folder, there are none
 	}
-	return settings.ReadAll(root)
+	return migrate.Root(root).Served()
 }

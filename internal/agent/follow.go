@@ -54,7 +54,7 @@ func (h *Host) awaitOffer(ctx context.Context, config node.Config, model spec, t
 		return link, offer
 	}
 	if takesTable && len(config.Join) == 0 { // the table may have changed while this node was off
-		return ask(settings.OrganiserLinks(config.Folder.Path("")))
+		return ask(settings.OrganiserLinks(config.Folder))
 	}
 	start := time.Now()
 	link, offer := ask(config.Join)
@@ -137,7 +137,7 @@ func organiserName(old, now hiddentest.Offer, folder *state.Folder) string {
 
 // teammateName returns the name of a member of the node's team at its last run, or "".
 func teammateName(id identity.ID, folder *state.Folder) string {
-	for _, m := range settings.ReadLast(folder.Path("")).Teammates {
+	for _, m := range settings.ReadLast(folder).Teammates {
 		if m.ID == string(id) {
 			return m.Name
 		}

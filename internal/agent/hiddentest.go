@@ -11,6 +11,7 @@ import (
 	"caucus/cluster/state"
 	"caucus/internal/advice"
 	"caucus/internal/agent/loader"
+	"caucus/internal/migrate"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/ml"
@@ -151,6 +152,7 @@ func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model spec, 
 	if testSettings.Source, err = hiddentest.ReadSource(model.Data, model.Sheet, whole, model.Test); err != nil {
 		return hiddentest.Config{}, err
 	}
+	old, testSettings.FormerTarget = migrate.HiddenTest(old, whole, testSettings.Source)
 	testSettings.Others = h.otherTests(model)
 	testSettings.Dates = func() []float64 {
 		if newest, _, _ := whole.Newest(); newest == nil {
@@ -169,7 +171,7 @@ func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model spec, 
 // otherTests returns the hidden tests of the user's other nodes.
 func (h *Host) otherTests(model spec) (tests []hiddentest.OtherTest) {
 	for _, n := range h.exportNodes(model.last) {
-		contest, _ := hiddentest.Peek(n.Path) // that node reports a damaged file, in which no row can be recognised
+		contest, _ := hiddentest.Peek(n.Files) // that node reports a damaged file, in which no row can be recognised
 		if n.IsSelf || contest.IsEmpty() {
 			continue
 		}

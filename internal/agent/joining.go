@@ -21,7 +21,7 @@ func (h *runner) saveJoin(next settings.Record) (undo func()) {
 	if len(next.Joining) == 0 {
 		return func() {}
 	}
-	earlier := settings.ReadLast(h.folder.Path(""))
+	earlier := settings.ReadLast(h.folder)
 	_ = next.WriteJoin(h.folder) // saving the settings reports a full disk
 	return func() { _ = earlier.WriteJoin(h.folder) }
 }
@@ -32,7 +32,7 @@ func (h *runner) hasSettingsForNewTeam(d resume.Decision) bool {
 	if len(d.Settings.Join) == 0 {
 		return false
 	}
-	before := settings.ReadBeforeJoin(h.folder.Path("")).Effective
+	before := settings.ReadBeforeJoin(h.folder).Effective
 	isIncidental := func(k settings.Key) bool {
 		isAddress := k == settings.Listen || k == settings.Nearby || k == settings.PublicURL
 		endsLending := k == settings.Lend && !d.Settings.Lend // the old team must hear that

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -48,25 +49,21 @@ func (p *person) wantSent(text string, want bool) {
 	}
 }
 
-// storeOldLabels writes labelled rows and an undo point as releases before 0.9.0 did.
-func (p *person) storeOldLabels(now, before string) {
+// storeOldLabels writes labelled rows, an undo point and the folder's format as releases before 0.9.0 did.
+func (p *person) storeOldLabels(format int, now, before string) {
+	path := filepath.Join(p.folder(), "secret.json")
+	secret, err := os.ReadFile(path)
+	p.check(err)
+	secret = regexp.MustCompile(`"format":\d+`).ReplaceAll(secret, fmt.Appendf(nil, `"format":%d`, format))
+	p.check(os.WriteFile(path, secret, 0o600))
 	p.check(os.WriteFile(filepath.Join(p.folder(), "labels.jsonl"), []byte(now+"\n"), 0o600))
 	p.check(os.WriteFile(filepath.Join(p.folder(), "labels-before.jsonl"), []byte(before+"\n"), 0o600))
-}
-
-func (p *person) hasFormat(format int) bool {
-	secret, err := os.ReadFile(filepath.Join(p.folder(), "secret.json"))
-	p.check(err)
-	return strings.Contains(string(secret), fmt.Sprintf(`"format":%d`, format))
 }
 
 func TestRowsLabelledWithHereFlagAreSentOnlyWithConsent(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, bo := fruitTeam(t, "--here")
 		ana.labelFruit("planted")
-		if !ana.hasFormat(9) {
-			t.Error("an older release would open the folder, and send the row")
-		}
 		ana.want(409, "--here=false", "POST /labels/share", "")
 		ana.want(200, "", "PATCH /settings", `{"here":false}`)
 		ana.shows("label --share")
@@ -105,33 +102,29 @@ func TestOldLabelledRowsFollowSavedHereFlag(t *testing.T) {
 			simulation.Run(t, func(t *simulation.T) {
 				ana, _ := fruitTeam(t, c.saved)
 				ana.Stop()
-				ana.storeOldLabels(fruitRow("planted"), fruitRow("replaced"))
+				ana.storeOldLabels(4, fruitRow("planted"), fruitRow("replaced"))
 				ana.serve(c.upgraded).want(200, "", "PATCH /settings", `{"here":false}`)
 				ana.wantSent("planted", c.leaves)
 				ana.Stop()
 				ana.serve().want(200, "", "POST /labels/undo", "")
 				ana.wantSent("replaced", c.leaves)
-				if ana.hasFormat(9) == c.leaves {
-					t.Error("older releases should refuse the folder exactly if it has local rows")
-				}
 			})
 		})
 	}
 }
 
-func TestHereFlagStaysOnUntilOldRowsAreSavedAsLocal(t *testing.T) {
+func TestNodeDoesNotStartUntilOldRowsAreSavedAsLocal(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, _ := fruitTeam(t, "--here")
 		ana.Stop()
-		ana.storeOldLabels(fruitRow("planted"), fruitRow("planted"))
+		ana.storeOldLabels(4, fruitRow("planted"), fruitRow("planted"))
 		ana.beforeWrite.Store(new(func(path string) error {
 			if filepath.Base(path) == "labels.jsonl" {
 				return errors.New("disk full")
 			}
 			return nil
 		}))
-		ana.serve().Stop()
-		ana.has(fmt.Sprint(ana.try("--here=false")), "which labelled rows stay.*disk full")
+		ana.has(fmt.Sprint(ana.try("--here=false")), "nothing is lost.*disk full")
 		ana.beforeWrite.Store(nil)
 		ana.serve("--here=false").wantSent("planted", false)
 	})
@@ -146,13 +139,10 @@ func TestAHeaderlessTableKeepsItsLabelledRows(t *testing.T) {
 		ana.start(table, "--model", "tree", "--label", "1", "--drop", "1.5_2").Stop()
 		ana.write("nodes/node/found.json", []string{`{"target":"1","columns":["1.5","0.25"]}`})
 		const row = `{"features":{"0.25":0.8,"1.5":1.7,"1.5_2":4},"label":"1"}`
-		ana.storeOldLabels(row+"\n"+strings.Replace(row, "1.7", "1.8", 1), row)
+		ana.storeOldLabels(2, row+"\n"+strings.Replace(row, "1.7", "1.8", 1), row)
 
 		ana.start(table, "--label", "column4").eventually("GET /weights", `"labels":2,.*"correct":2`)
 		ana.want(200, "", "POST /labels/undo", "")
 		ana.eventually("GET /weights", `"labels":1,.*"correct":1`)
-		if !ana.hasFormat(8) {
-			t.Error("0.7.0 would open the folder, and not drop column2 from the rows")
-		}
 	})
 }

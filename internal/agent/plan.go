@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -12,7 +13,6 @@ import (
 	"caucus/internal/terminal"
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
-	"caucus/node/api"
 	"caucus/node/note"
 )
 
@@ -66,8 +66,8 @@ func (h *runner) configOf(d resume.Decision) (node.Config, error) {
 	config.Events = h.events
 	config.DrainTimeout = h.service.DrainTimeout
 	config.AvoidsOldTeam = h.hasSettingsForNewTeam(d)
-	if h.folder.IsOld() && !d.Settings.Has(settings.For) { // releases before 0.3.0 gave their own vote no extra weight
-		config.For = api.ForAnyone
+	if !d.Settings.Has(settings.For) {
+		config.For = cmp.Or(d.Last.Defaults.For, config.For)
 	}
 	return config, err
 }

@@ -88,7 +88,7 @@ func (h *Host) exportNodes(own *settings.Last) (nodes []export.Node) {
 func exportNode(l *settings.Last) export.Node {
 	n := export.Node{
 		Name:     l.NameAmong(nil),
-		Path:     l.Path,
+		Files:    l.Files,
 		Data:     l.Effective.Data,
 		Sheet:    l.Effective.Sheet,
 		Drops:    l.Effective.Drops,

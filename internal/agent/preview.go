@@ -92,7 +92,7 @@ func (h *Host) Preview(ctx context.Context, c settings.Change) (sheet api.Sheet,
 func peekHistory(last *settings.Last) (past history, err error) {
 	if last != nil {
 		past.settings = last.Effective
-		past.state, err = hiddentest.Peek(last.Path)
+		past.state, err = hiddentest.Peek(last.Files)
 	}
 	return past, err
 }

@@ -74,8 +74,5 @@ func (h *runner) reusePlan(ctx context.Context, d resume.Decision) (*plan, error
 	if err := checkTestSize(own.HiddenTest.Test, wanted.Groups); err != nil {
 		return nil, err
 	}
-	if err := h.protectFolder(&own.Config, wanted); err != nil {
-		return nil, err
-	}
 	return p, h.finishPlan(ctx, p, out, own, wanted)
 }

@@ -12,6 +12,7 @@ import (
 	"caucus/cluster/state"
 	"caucus/internal/agent/loader"
 	"caucus/internal/agent/resume"
+	"caucus/internal/migrate"
 	"caucus/internal/settings"
 	"caucus/ml"
 	"caucus/node"
@@ -140,6 +141,10 @@ func (h *runner) start(ctx context.Context, p *plan) (err error) {
 	}
 	if h.parent.heldOut != nil {
 		config.HeldOut = h.parent.heldOut()
+	}
+	if err := migrate.Labels(h.folder, config.FormerNames()); err != nil {
+		h.node = nil
+		return err
 	}
 	h.notices = h.events.Notices()
 	if h.node, err = node.Start(ctx, config); err != nil {

@@ -12,7 +12,7 @@ import (
 
 	"caucus/internal/agent/loader"
 	"caucus/internal/output"
-	"caucus/internal/settings"
+	"caucus/internal/migrate"
 	"caucus/internal/terminal"
 	"caucus/node/addon/lend"
 	"caucus/node/api"
@@ -33,7 +33,7 @@ func protectedFiles(inputs []string) (files []output.Protected) {
 	if err != nil {
 		return files // without a home folder, there are no nodes
 	}
-	for _, node := range settings.ReadAll(root) {
+	for _, node := range migrate.Root(root).Served() {
 		role := "a table of your node " + cmp.Or(node.Name, node.Folder)
 		s := node.Effective
 		for _, path := range []string{s.Data, s.Test, s.Answers} {

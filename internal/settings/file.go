@@ -26,6 +26,10 @@ func ReadFile(path string) (map[string]Entry, error) {
 	if err != nil {
 		return nil, err
 	}
+	return parseFile(path, text)
+}
+
+func parseFile(path string, text []byte) (map[string]Entry, error) {
 	tree, err := parser.ParseBytes(text, 0)
 	if err != nil {
 		return nil, atLine(path, err)
@@ -84,11 +88,10 @@ func atLine(path string, err error) error {
 	return fmt.Errorf("%s: %w", path, err)
 }
 
-func readTexts(path string) (texts, error) {
-	file, err := ReadFile(path)
+func textsOf(file map[string]Entry) texts {
 	all := texts{}
 	for name, e := range file {
 		all[Key(name)] = strings.Join(e.Values, ",")
 	}
-	return all, err
+	return all
 }

@@ -17,13 +17,15 @@ import (
 // Last is what a node's state directory says about its last start.
 type Last struct {
 	Record
-	Folder  string   // the name of the state directory
-	Path    string   // the path of the state directory
-	Privacy Settings // the restrictions of that start, without later edits of its --config file
-	As      string   // the implied --as: "labels" if the folder is from release 0.1.0, which had no regression
-	Notes   []string // warnings about files that could not be read
-	Running bool     // the node is running; set by a caller that finds the folder locked
-	Port    string
+	Folder   string      // the name of the state directory
+	Path     string      // the path of the state directory
+	Files    state.Files // its content
+	Privacy  Settings    // the restrictions of that start, without later edits of its --config file
+	Defaults Settings    // those that the node has kept from the release that created it
+	As       string      // the value of --as to try first, until the settings are saved again
+	Notes    []string    // warnings about files that could not be read
+	Running  bool        // the node is running; set by a caller that finds the folder locked
+	Port     string
 	Membership
 }
 
@@ -45,35 +47,11 @@ type Teammate struct {
 	Typed    []string // those of its URLs that the user has typed
 }
 
-// ReadAll returns the nodes in root that "caucus serve" has started, the newest first.
-func ReadAll(root string) []*Last {
-	nodes := slices.DeleteFunc(ReadFolders(root), func(l *Last) bool { return !l.WasServed() })
-	// Release 0.3.0 did not save Script.Lines. For such a node, assume that a script started it if an unnamed node of the
-	// same team is saved on this machine too.
-	for _, l := range nodes {
-		isTeammate := func(other *Last) bool { return other != l && other.Token == l.Token && unnamed(other) }
-		if l.Script.Lines == nil && slices.ContainsFunc(nodes, isTeammate) {
-			l.Script.Lines = []string{lineOf(l.Saved(), false)}
-		}
-	}
-	slices.SortStableFunc(nodes, func(a, b *Last) int { return b.served.Compare(a.served) })
-	return nodes
-}
-
-// ReadFolders returns all nodes in root, including those of notebooks.
-func ReadFolders(root string) (nodes []*Last) {
-	folders, _ := os.ReadDir(root) // root does not exist before the first start
-	for _, f := range folders {
-		nodes = append(nodes, ReadLast(filepath.Join(root, f.Name())))
-	}
-	return nodes
-}
-
 var unnamedFolder = regexp.MustCompile(`^node(-\d+)?$`)
 
 // ReadLast reads a state directory, which may be empty or in use by a running node. While a join is pending, the settings
 // are those that came with it. They include the restrictions of a start that was interrupted.
-func ReadLast(folder string) *Last {
+func ReadLast(folder state.Files) *Last {
 	file := joiningFile
 	var f found
 	if readJSON(folder, joiningFile, &f) != nil || f.Pending == "" {
@@ -85,12 +63,15 @@ func ReadLast(folder string) *Last {
 }
 
 // ReadBeforeJoin is like ReadLast, but ignores a pending join and an interrupted start.
-func ReadBeforeJoin(folder string) *Last { return read(folder, foundFile) }
+func ReadBeforeJoin(folder state.Files) *Last { return read(folder, foundFile) }
 
-func read(folder, file string) *Last {
-	l := &Last{Folder: filepath.Base(folder), Path: filepath.Clean(folder)}
+func read(folder state.Files, file string) *Last {
+	l := &Last{Folder: filepath.Base(folder.Path("")), Path: folder.Path(""), Files: folder}
 	l.readRecord(file)
-	port, _ := os.ReadFile(filepath.Join(folder, "port")) // ignore the error: the port is only used to match join links
+	var defaults texts
+	_ = readJSON(folder, defaultsFile, &defaults) // most nodes have none
+	l.Defaults, _ = defaults.parse(Implied)
+	port, _ := folder.ReadFile("port") // ignore the error: the port is only used to match join links
 	l.Port = string(port)
 	if unnamed(l) && !unnamedFolder.MatchString(l.Folder) { // the node's name came from the environment
 		l.Effective = l.Effective.Merge(Settings{Name: l.Folder}.Stating(Implied, Name))
@@ -103,7 +84,7 @@ func read(folder, file string) *Last {
 // WithoutJoin returns the node as it was before its pending join. That lifts no restriction and resumes no lending: flags
 // beside a link may be the owner's as well as the inviter's.
 func (l *Last) WithoutJoin() *Last {
-	before := ReadBeforeJoin(l.Path)
+	before := ReadBeforeJoin(l.Files)
 	before.Effective = before.Effective.Merge(before.restrictedBy(l.Saved()))
 	return before
 }
@@ -122,14 +103,14 @@ func (l *Last) OthersWithTable(given Settings, others []*Last) (found []Settings
 
 // RestrictionsByName returns the restrictions of the other nodes in root that have a name, as their folder or as
 // teammates see it. They also hold for an export under that name, and for a second node that takes it.
-func (l *Last) RestrictionsByName(root, name string) Settings {
+func (l *Last) RestrictionsByName(root Root, name string) Settings {
 	hasOwnFolder := strings.EqualFold(name, l.Folder)
 	hasRun := l.Port != ""
 	if state.CheckName(name) != nil || hasOwnFolder && hasRun {
 		return Settings{}
 	}
-	found := ReadLast(filepath.Join(root, name)).Effective.Restrictions()
-	for _, other := range ReadFolders(root) {
+	found := root.Node(name).Effective.Restrictions()
+	for _, other := range root.All() {
 		if other.Name == name && other.Folder != l.Folder {
 			found = found.tightened(other.Effective)
 		}
@@ -138,12 +119,12 @@ func (l *Last) RestrictionsByName(root, name string) Settings {
 }
 
 // readTeam loads the token, the teammates and whether there are labelled rows. node.Start reports damaged files.
-func (l *Last) readTeam(folder string) {
-	secrets, err := state.Peek(folder)
+func (l *Last) readTeam(folder state.Files) {
+	secrets, err := state.Peek(l.Path)
 	if err != nil {
 		return
 	}
-	info, err := os.Stat(filepath.Join(folder, "labels.jsonl"))
+	info, err := os.Stat(folder.Path("labels.jsonl"))
 	l.Token, l.Password, l.Labelled = secrets.Token, secrets.Password, err == nil && info.Size() > 0
 	_ = readJSON(folder, "members.json", &l.Teammates)
 	l.TeamTasks = func() []Task {
@@ -158,7 +139,7 @@ func (l *Last) readTeam(folder string) {
 
 // OrganiserLinks returns join links to the teammates who hand out a table (--hand-out), as saved in a state directory.
 // It uses only URLs that the user has typed.
-func OrganiserLinks(folder string) (links []identity.Link) {
+func OrganiserLinks(folder state.Files) (links []identity.Link) {
 	var cards map[string]struct {
 		Card struct {
 			HandsOut string `json:"hands_out"`
@@ -192,7 +173,7 @@ func (l *Last) TeamTargets() (labels []string) {
 }
 
 // readTasks returns the prediction task of a node and of each teammate, from the model cards saved in its state directory.
-func readTasks(folder string) map[identity.ID]Task {
+func readTasks(folder state.Files) map[identity.ID]Task {
 	var cards map[identity.ID]struct{ Card ml.Card }
 	_ = readJSON(folder, "cards.json", &cards)
 	tasks := map[identity.ID]Task{}
@@ -202,8 +183,8 @@ func readTasks(folder string) map[identity.ID]Task {
 	return tasks
 }
 
-func readJSON(folder, file string, to any) error {
-	text, err := os.ReadFile(filepath.Join(folder, file))
+func readJSON(folder state.Files, file string, to any) error {
+	text, err := folder.ReadFile(file)
 	if err != nil {
 		return err
 	}

@@ -48,7 +48,7 @@ func start(t *testing.T, root, line string) (all string, notes []string) {
 	t.Helper()
 	folder := openFolder(t, root)
 	defer folder.Close()
-	last := settings.ReadLast(folder.Path(""))
+	last := settings.ReadLast(folder)
 	result := settings.Apply(last.Stored, command(t, line))
 	if err := (settings.Record{Stored: result.Stored}).Write(folder); err != nil {
 		t.Fatal(err)
@@ -228,21 +228,9 @@ func TestEveryConfigFileSettingSurvivesRestarts(t *testing.T) {
 	})
 }
 
-// What 0.1.0 wrote counts, and what cannot be used stops no start.
-func TestSettingsOfOtherVersions(t *testing.T) {
+func TestUnusableSavedSettingStopsNoStart(t *testing.T) {
 	root := t.TempDir()
-	if err := os.CopyFS(root, os.DirFS("../../tests/testdata/0.1.0/state/nodes")); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Rename(filepath.Join(root, "ana"), filepath.Join(root, "node")); err != nil {
-		t.Fatal(err)
-	}
-	const want = "data=pets.csv label=friendly listen=127.0.0.1: model=tree name=ana"
-	for range 2 {
-		if all, notes := start(t, root, ""); all != want || len(notes) > 0 {
-			t.Errorf("got %s, %v", all, notes)
-		}
-	}
+	start(t, root, "--model tree")
 	for text, note := range map[string]string{
 		"model: svm\ncolour: red":        "ignoring the setting colour of the last start: unknown in this version",
 		"model: svm\nconfig: /gone.yaml": "ignoring the config file of the last start: ",
@@ -292,7 +280,7 @@ func TestUndoFlagsRestoreHandedOutTable(t *testing.T) {
 		if err := (settings.Record{Stored: settings.Stored{Effective: parseSettings(line)}, Task: task}).Write(folder); err != nil {
 			t.Fatal(err)
 		}
-		return settings.ReadLast(folder.Path(""))
+		return settings.ReadLast(folder)
 	}
 	student := started("name=ana", credit)
 	for _, c := range []struct {

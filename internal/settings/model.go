@@ -53,7 +53,7 @@ func (s *Settings) SetContract(c contract.Settings) {
 	s.ReplyDecimal = c.Decimal
 }
 
-// StatesContract reports whether s has settings for an app that releases before 0.9.0 would ignore or print.
+// StatesContract reports whether s states an app's requests or replies, so that they need not be detected.
 func (s Settings) StatesContract() bool {
 	isRequest := strings.HasPrefix(s.Upstream, "@") || curl.IsTemplate(s.Upstream)
 	return isRequest || s.Contract() != contract.Settings{}

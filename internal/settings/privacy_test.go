@@ -101,7 +101,7 @@ func TestInterruptedStartKeepsOnlyWhatSharesLess(t *testing.T) {
 			root := t.TempDir()
 			start(t, root, "--data a.csv "+c.first)
 			folder := openFolder(t, root)
-			record := settings.ReadLast(folder.Path("")).Record
+			record := settings.ReadLast(folder).Record
 			record.Stored = settings.Apply(record.Stored, command(t, c.interrupted)).Stored
 			record.SaveRestrictions(folder)
 			folder.Close()

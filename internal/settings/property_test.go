@@ -103,7 +103,7 @@ func (o *owner) interruptStart(t *testing.T, random *rand.Rand, folder *state.Fo
 	stricter := command(t, line).Typed
 	c := command(t, line+pick(random, "drop=+d|drop="))
 	c.FrontEnd = from
-	record := settings.ReadLast(folder.Path("")).Record
+	record := settings.ReadLast(folder).Record
 	record.Stored = settings.Apply(record.Stored, c).Stored
 	undo := record.SaveRestrictions(folder)
 	if random.IntN(3) == 0 {
@@ -129,12 +129,12 @@ func TestOnlyTheOwnerLiftsARestriction(t *testing.T) {
 		for range 20 {
 			from := settings.FrontEnd(random.IntN(4))
 			if from != settings.API { // a new process
-				record = settings.ReadLast(folder.Path("")).Record
+				record = settings.ReadLast(folder).Record
 				isShared = from == settings.Notebook
 			}
 			if from != settings.API && random.IntN(3) == 0 {
 				history += want.interruptStart(t, random, folder, from)
-				record = settings.ReadLast(folder.Path("")).Record
+				record = settings.ReadLast(folder).Record
 			}
 			c := want.randomChange(t, random, from, isShared)
 			history += fmt.Sprintf("\nfront end %d:%s", from, c.Typed.Flags())

@@ -5,30 +5,23 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"path/filepath"
 	"slices"
-	"strings"
+	"time"
 
 	"github.com/goccy/go-yaml"
 
 	"caucus/cluster/state"
 )
 
-// readRecord reads the settings of any release. file is foundFile or joiningFile.
+// readRecord reads the settings. file is foundFile or joiningFile.
 func (l *Last) readRecord(file string) {
 	var f found
-	isOld := readJSON(l.Path, file, &f) != nil // releases before 0.3.0 have no such file
+	hasRecord := readJSON(l.Files, file, &f) == nil
 	all, err := l.readSaved(file, f.Pending)
 	l.noteIgnored("the saved settings", err)
 	saved, hasInvalid := l.parse(all, FromLastStart)
-	isEmptied := !isOld && len(all) == 0
+	isEmptied := hasRecord && len(all) == 0
 	isDamaged := err != nil || isEmptied || hasInvalid
-	if isOld && l.WasServed() {
-		f.Lines = []string{lineOf(saved, false)}
-	}
-	if isOld && saved.Data != "" && saved.ModelFile == "" {
-		saved = saved.Without(FeatureNames, LabelNames) // they were saved, but ignored when training on a table
-	}
 	if saved.Model == f.Kind {
 		saved = saved.Without(Model)
 	}
@@ -39,6 +32,7 @@ func (l *Last) readRecord(file string) {
 	l.Effective = l.effective(saved, f)
 	l.isTableEdited = saved.Config != "" && l.Effective.Absolute().namesOtherTable(l.Privacy)
 	l.Task = f.Task
+	l.As = f.As
 	l.Script = f.Script
 	l.Name = f.Name
 	l.KeepsName = f.KeepsName && state.CheckName(f.Name) == nil
@@ -56,11 +50,8 @@ func (l *Last) effective(saved Settings, f found) Settings {
 		}
 	}
 	all := withFile(saved, l.file, l.ended)
-	if f.Ended == nil { // releases before 0.6.0 did not record which entries of the file had ended
+	if f.Ended == nil { // it is unknown which entries of the file have ended, so end those that the saved settings would
 		all = saved.Over(l.file)
-		if !all.Has(Drop) && l.file.IsOn(Drop) && l.Privacy.Has(Drop) {
-			all = all.Merge(l.Privacy.Only(Drop).Stating(FromFile, Drop))
-		}
 	}
 	if !slices.ContainsFunc(modelKeys, all.IsOn) {
 		all = all.Merge(Settings{Model: cmp.Or(f.Kind, defaultModel)}.Stating(Implied, Model))
@@ -69,36 +60,39 @@ func (l *Last) effective(saved Settings, f found) Settings {
 }
 
 func (l *Last) readSaved(file, pending string) (texts, error) {
-	all := texts{}
-	if info, err := os.Stat(filepath.Join(l.Path, file)); err == nil && pending != "" {
-		l.served = info.ModTime()
-		err = yaml.Unmarshal([]byte(pending), &all)
+	if pending != "" {
+		l.served = modified(l.Files.Path(file))
+		all := texts{}
+		err := yaml.Unmarshal([]byte(pending), &all)
 		return all, err
 	}
-	if info, err := os.Stat(filepath.Join(l.Path, lastFile)); err == nil {
-		l.served = info.ModTime()
-		return readTexts(filepath.Join(l.Path, lastFile))
-	}
-	info, err := os.Stat(filepath.Join(l.Path, oldFile))
-	if err != nil {
+	path := l.Files.Path(lastFile)
+	l.served = modified(path)
+	text, err := l.Files.ReadFile(lastFile)
+	if err != nil && l.served.IsZero() {
 		return nil, nil // the node has never run
 	}
-	l.served = info.ModTime()
-	l.As = "labels"
-	var args []string
-	err = readJSON(l.Path, oldFile, &args)
-	for _, arg := range args {
-		name, value, _ := strings.Cut(strings.TrimPrefix(arg, "--"), "=")
-		all[Key(name)] = value
+	if err != nil {
+		return nil, err
 	}
-	return all, err
+	entries, err := parseFile(path, text)
+	return textsOf(entries), err
+}
+
+// modified returns when a file was written, or zero if there is none.
+func modified(path string) time.Time {
+	info, err := os.Stat(path)
+	if err != nil {
+		return time.Time{}
+	}
+	return info.ModTime()
 }
 
 // readConfig reads the node's --config file, and reports whether its restrictions are known.
 func (l *Last) readConfig(path string) bool {
-	all, err := readTexts(path)
+	entries, err := ReadFile(path)
 	l.noteIgnored("the config file", err)
-	file, hasInvalid := l.parse(all, FromFile)
+	file, hasInvalid := l.parse(textsOf(entries), FromFile)
 	l.file = file
 	return err == nil && !hasInvalid
 }
@@ -131,7 +125,7 @@ func (s Stored) backup() Settings {
 }
 
 // restore fills in lost settings from the backup in l.Privacy. A truncated file may still parse, so it also counts as
-// damaged if a restriction has vanished. Without a backup (before 0.5.0), a damaged node gets the strictest settings.
+// damaged if a restriction has vanished. Without a backup, a damaged node gets the strictest settings.
 func (l *Last) restore(saved Settings, hasBackup, isDamaged, isFileLost bool) Settings {
 	backup := l.Privacy
 	note := "the saved settings are damaged. Restored from a backup:%s"

@@ -2,7 +2,6 @@ package settings
 
 import (
 	"encoding/json"
-	"os"
 	"time"
 
 	"caucus/cluster/state"
@@ -12,10 +11,10 @@ import (
 
 // Files in a node's state directory.
 const (
-	lastFile    = "serve.yaml"
-	oldFile     = "serve.json" // release 0.1.0 saved its settings here: ["--model=svm","--name=ana"]
-	foundFile   = "found.json"
-	joiningFile = "joining.json" // takes the place of lastFile and foundFile while a join is pending; since 0.10.0
+	lastFile     = "serve.yaml"
+	foundFile    = "found.json"
+	joiningFile  = "joining.json"  // takes the place of lastFile and foundFile while a join is pending
+	defaultsFile = "defaults.json" // see Last.Defaults
 )
 
 // A Record is what a node saves for its next start.
@@ -23,7 +22,7 @@ type Record struct {
 	Stored
 	Task      Task
 	Script    Script
-	Name      string   // the name that teammates see; empty before 0.5.0
+	Name      string   // the name that teammates see, if known
 	KeepsName bool     // Name stays the same when the model changes
 	Joining   []string // the links of a pending join
 
@@ -34,22 +33,16 @@ type Record struct {
 type found struct {
 	Task
 	Script
-	Kind string `json:"kind,omitempty"` // the default kind of model, if the user chose none
+	Kind      string `json:"kind,omitempty"` // the default kind of model, if the user chose none
+	As        string `json:"as,omitempty"`   // see Last.As
+	Name      string `json:"name,omitempty"`
+	KeepsName bool   `json:"keeps_name,omitempty"`
 
-	// Since 0.5.0.
-	Name   string `json:"name,omitempty"`
-	Backup texts  `json:"spare"` // see Last.restore
-
-	// Since 0.6.0.
-	KeepsName bool  `json:"keeps_name,omitempty"`
-	Ended     texts `json:"ended"` // see Stored.ended
-
-	// Since 0.7.0.
-	Pending string `json:"pending,omitempty"` // new content of lastFile that is not written yet; takes precedence over that file
-
-	// Since 0.10.0.
+	Backup  texts          `json:"spare"`             // see Last.restore
+	Ended   texts          `json:"ended"`             // see Stored.ended
+	Pending string         `json:"pending,omitempty"` // new content of lastFile that is not written yet; takes precedence over that file
 	Sources map[Key]Source `json:"sources,omitempty"`
-	Served  *time.Time     `json:"served,omitempty"` // set by a notebook, in place of the modification time of lastFile
+	Served  *time.Time     `json:"served,omitempty"` // in place of the modification time of lastFile, if "caucus serve" did not write that
 	Joining []string       `json:"joining,omitempty"`
 }
 
@@ -96,10 +89,10 @@ func forgetJoin(folder *state.Folder) error {
 // Written returns the text of the settings in a state directory. It is nil before the first start.
 func Written(folder *state.Folder) []byte {
 	var f found
-	if readJSON(folder.Path(""), foundFile, &f) == nil && f.Pending != "" {
+	if readJSON(folder, foundFile, &f) == nil && f.Pending != "" {
 		return []byte(f.Pending)
 	}
-	text, _ := os.ReadFile(folder.Path(lastFile))
+	text, _ := folder.ReadFile(lastFile)
 	return text
 }
 

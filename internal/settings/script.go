@@ -12,15 +12,15 @@ import (
 // A Script lists the "caucus serve" command lines with which a shell script has started a node. When the script runs again,
 // each line resumes the same saved node.
 type Script struct {
-	Lines  []string `json:"lines,omitempty"`  // command lines encoded by lineOf, the newest first
+	Lines  []string `json:"lines,omitempty"`  // command lines encoded by LineOf, the newest first
 	Beside bool     `json:"beside,omitempty"` // the node was started while another unnamed node was running
 }
 
 const maxLines = 10
 
-// lineOf returns a key by which a script's command line is recognised on its next run. It records whether the line joins a
+// LineOf returns a key by which a script's command line is recognised on its next run. It records whether the line joins a
 // team, but not the join link, which may change daily.
-func lineOf(s Settings, joins bool) string {
+func LineOf(s Settings, joins bool) string {
 	line := url.Values{}
 	for _, k := range append(KeysWith(definesModel, selectsNode), Name, Listen) {
 		if s.IsOn(k) {
@@ -33,7 +33,7 @@ func lineOf(s Settings, joins bool) string {
 	return line.Encode()
 }
 
-func (r Request) line() string { return lineOf(r.Given, len(r.Links) > 0) }
+func (r Request) line() string { return LineOf(r.Given, len(r.Links) > 0) }
 
 // After returns s with the command line of r added, if r comes from a script.
 func (s Script) After(r Request, beside bool) Script {

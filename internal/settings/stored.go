@@ -17,7 +17,7 @@ func (s Stored) Saved() Settings {
 		case FromEnvironment:
 			return k == Name || k.Is(definesModel, selectsNode)
 		}
-		// An empty value need not be saved, unless an old default or the file would bring the setting back.
+		// An empty value need not be saved, unless Last.Defaults or the file would bring the setting back.
 		return all.Text(k) != "" || k == For || k == Tunnel || all.Config != ""
 	})
 	return s.covered.Merge(saved)

@@ -7,23 +7,23 @@ import (
 )
 
 // unfinishedFile has what a start tightens, from its first moment until it has saved all settings. So Ctrl-C or a crash
-// loses no restriction, and keeps nothing else. Since 0.11.0.
+// loses no restriction, and keeps nothing else.
 const unfinishedFile = "starting.json"
 
 // SaveRestrictions saves what a start with this record tightens, until Write replaces that. A pending join is saved
 // whole by WriteJoin instead. undo is for a start that fails.
 func (r Record) SaveRestrictions(folder *state.Folder) (undo func()) {
-	earlier := readUnfinished(folder.Path(""))
+	earlier := readUnfinished(folder)
 	lasts := func(k Key) bool { return r.Effective.Source(k) != FromEnvironment && r.Effective.Source(k) != Implied }
 	lasting := r.Effective.Where(lasts).Merge(r.Saved()) // Saved alone omits the file's entries, and empty values
-	stricter := ReadLast(folder.Path("")).restrictedBy(lasting)
+	stricter := ReadLast(folder).restrictedBy(lasting)
 	if !stricter.IsEmpty() && len(r.Joining) == 0 {
 		writeUnfinished(folder, earlier.Merge(stricter))
 	}
 	return func() { writeUnfinished(folder, earlier) }
 }
 
-func readUnfinished(folder string) Settings {
+func readUnfinished(folder state.Files) Settings {
 	var all texts
 	_ = readJSON(folder, unfinishedFile, &all) // the file rarely exists, and is written atomically
 	stricter, _ := all.parse(FromLastStart)

@@ -47,7 +47,7 @@ type Dataset struct {
 	NotDropped []string       // the optional names in Options.Drop that the table lacks
 	Unused     []UnusedColumn // the named columns that were left out without the user's asking; needs Options.ForApp
 
-	LegacyNames map[string]string // see the function LegacyNames
+	FormerNames map[string]string // see the function FormerNames
 
 	Spelling ml.Spelling // for Iris, the file's names for Target and Labels
 
@@ -160,7 +160,7 @@ func choose(rows *tablefile.Table, o Options) (*Dataset, error) {
 	isIndex := func(c *table.Column) bool { return c.IsRangeIndex && c != label }
 	all, kept = slices.DeleteFunc(all, isIndex), slices.DeleteFunc(kept, isIndex)
 	t := &Dataset{Target: label.Name, AnswerName: label.Name, Dropped: f.unwanted, hashes: rowmatch.FileHashes(f.Rows, kept, label)}
-	t.LegacyNames = f.LegacyNames
+	t.FormerNames = f.FormerNames
 	t.NotDropped = f.absent
 	for i := 0; len(t.InFile) < f.Rows; i++ {
 		if f.Totals == nil || !f.Totals[i] {
@@ -254,7 +254,7 @@ func (f *file) drop() error {
 	for _, name := range f.options.Optional {
 		optional[name] = name
 	}
-	known := append(f.names(), slices.Sorted(maps.Keys(f.LegacyNames))...)
+	known := append(f.names(), slices.Sorted(maps.Keys(f.FormerNames))...)
 	for names := f.options.Drop; len(names) > 0; {
 		name := names[0]
 		pieces := 1
@@ -317,7 +317,7 @@ func (f *file) find(name string) (*table.Column, error) {
 		f.note("%q is taken to mean %s, which had that name up to Caucus 0.7.0.", name, names[i])
 		return f.Columns[i], nil
 	}
-	if i := slices.Index(names, f.FormerName(name)); i >= 0 {
+	if i := slices.Index(names, f.ColumnStartingWith(name)); i >= 0 {
 		f.note("%q is a cell of the first row, so it is taken to mean %s.", name, names[i])
 		return f.Columns[i], nil
 	}

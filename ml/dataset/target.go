@@ -25,7 +25,7 @@ func (f *file) labelColumn() (*table.Column, error) {
 	}
 	names := f.names()
 	for _, name := range f.options.TeamLabels {
-		if i := ml.FindName(names, cmp.Or(f.LegacyNames[name], name)); i >= 0 {
+		if i := ml.FindName(names, cmp.Or(f.FormerNames[name], name)); i >= 0 {
 			f.note("The target is %s, as in your team. %s", names[i], advice.ChooseTarget)
 			return f.Columns[i], nil
 		}
@@ -99,7 +99,7 @@ func labelsOf(c *table.Column, as string) (uses map[string]int, why string) {
 		return nil, "holds dates. Convert them to numbers, such as the days until then"
 	case !c.Form.Text && (n > 50 || n > 10 && fraction):
 		return nil, manyNumbers
-	case !c.Form.Text && as != Classification && (n > 5 && amounts || n > 10 && n > c.CountNonMissing()/2): // --as labels skips this, to match release 0.1.0
+	case !c.Form.Text && as != Classification && (n > 5 && amounts || n > 10 && n > c.CountNonMissing()/2): // --as labels skips this
 		return nil, manyNumbers
 	}
 	return uses, ""

@@ -66,7 +66,7 @@ type Reader struct {
 	advice    []advice.Advice          // the advice in notes
 	blocks    map[string]*skippedBlock // by their place
 
-	legacyHeader []string // see LegacyNames
+	formerHeader []string // see FormerNames
 }
 
 // A RowError says what is wrong with one row. The rows below it can still be read.

@@ -43,7 +43,7 @@ func (t *Reader) readHeader() error {
 	isExpected := len(t.layout.Names) > 0 && !slices.ContainsFunc(t.layout.Names, isAbsent)
 	below := sampleColumns(t.ahead, names)
 	isHeader := isExpected || areNames(names, below, areNumericNames)
-	t.legacyHeader = legacyHeader(names, below, isHeader)
+	t.formerHeader = formerHeader(names, below, isHeader)
 	if !isHeader {
 		t.ahead = slices.Insert(t.ahead, 0, first)
 		t.firstRow, names = slices.Clone(first.cells), make([]string, len(first.cells))

@@ -27,15 +27,15 @@ type Table struct {
 	Advice  []advice.Advice // the advice in Notes
 	Totals  []bool          // marks the input rows that were dropped as totals of other rows; nil if there are none
 
-	LegacyNames map[string]string // see Reader.LegacyNames
+	FormerNames map[string]string // see Reader.FormerNames
 
 	skipped  []string // first cell of each line skipped between the header and the data
 	firstRow []string // of a file without a header
 }
 
-// FormerName returns the present name of the only column that begins with the number name, in a file without a header, or "".
-// Releases up to 0.7.0 took some such first rows for the header, so their settings name columns that way.
-func (t *Table) FormerName(name string) string {
+// ColumnStartingWith returns the present name of the only column that begins with the number name, in a file without a header, or "".
+// Settings may name a column that way; see Reader.FormerNames.
+func (t *Table) ColumnStartingWith(name string) string {
 	i := slices.Index(t.firstRow, name)
 	if i < 0 || !table.StartsWithNumber(name) || slices.Contains(t.firstRow[i+1:], name) {
 		return ""
@@ -51,7 +51,7 @@ func (t *Table) HasRow(name string) bool {
 
 // Read reads all rows. The error lists up to maxProblems problems, one per line.
 func Read(r *Reader) (*Table, error) {
-	t := &Table{skipped: r.skipped, firstRow: r.firstRow, LegacyNames: r.LegacyNames()}
+	t := &Table{skipped: r.skipped, firstRow: r.firstRow, FormerNames: r.FormerNames()}
 	problems, err := t.read(r, true)
 	if err != nil {
 		problems = append(problems, err.Error())

@@ -71,7 +71,7 @@ func lending(m export.Model, nodes ...export.Node) *export.Request {
 }
 
 func TestPolicyProtectsDroppedColumns(t *testing.T) {
-	other := export.Node{Path: t.TempDir(), Drops: func(column string) bool { return column == "phone" }}
+	other := export.Node{Files: state.Dir(t.TempDir()), Drops: func(column string) bool { return column == "phone" }}
 	for _, c := range []struct {
 		name, features, drop    string
 		model, answers, warning string
@@ -139,7 +139,7 @@ func newNode(t *testing.T, name string) (export.Node, *state.Folder) {
 	root := t.TempDir()
 	folder := must(machine.This().Disk.OpenFolder(root, name))
 	t.Cleanup(func() { folder.Close() })
-	return export.Node{Name: name, Path: filepath.Join(root, name)}, folder
+	return export.Node{Name: name, Files: folder}, folder
 }
 
 // handOut draws a hidden test from the table of m, and saves it in folder.

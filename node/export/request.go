@@ -5,6 +5,7 @@ import (
 	"os"
 	"slices"
 
+	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
@@ -53,7 +54,8 @@ type Consent struct {
 
 // A Node is one of the user's nodes on this machine, with the settings of its last start.
 type Node struct {
-	Name, Path  string // Path is its state directory
+	Name        string
+	Files       state.Files // its state directory
 	Data, Sheet string
 	Test        string // like OwnTest.File
 	Drops       func(column string) bool
@@ -70,7 +72,7 @@ func (r *Request) stateOf(n Node) (hiddentest.State, error) {
 	if n.IsSelf {
 		return r.Test.State, nil
 	}
-	return hiddentest.Peek(n.Path)
+	return hiddentest.Peek(n.Files)
 }
 
 // sharedTest returns the --test file of a node, if teammates are or will be scored on it.

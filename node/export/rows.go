@@ -41,7 +41,7 @@ func (r *Request) newRowCheck(ctx context.Context) (func() error, error) {
 func (r *Request) whenTestsChange(check func() error) func() error {
 	testsVersion := func() (version string) {
 		for _, n := range r.otherNodes() {
-			version += fmt.Sprintln(fileVersion(hiddentest.StatePath(n.Path)), r.sharedTest(n))
+			version += fmt.Sprintln(fileVersion(n.Files.Path(hiddentest.StateFile)), r.sharedTest(n))
 		}
 		return version
 	}
@@ -123,7 +123,7 @@ func (r *Request) countHidden(ctx context.Context, contest hiddentest.State, n N
 	if !hasTest || card.IsImageModel() {
 		return 0
 	}
-	if contest.File == "" { // releases before 0.8.0 did not save it
+	if contest.File == "" { // the table is not recorded, so take that of the settings
 		contest.File = n.Data
 		contest.Sheet = n.Sheet
 	}
@@ -159,8 +159,8 @@ func (r *Request) limitsOfOwnNodes() map[identity.ID]int {
 	contest := r.Test.State
 	limits := map[identity.ID]int{}
 	for _, n := range r.otherNodes() {
-		secrets, err := state.Peek(n.Path)
-		other, _ := hiddentest.Peek(n.Path) // ignore the error: then the user has agreed to nothing
+		secrets, err := state.Peek(n.Files.Path(""))
+		other, _ := hiddentest.Peek(n.Files) // ignore the error: then the user has agreed to nothing
 		if err != nil || hasAgreed(other, contest) {
 			continue
 		}

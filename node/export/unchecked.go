@@ -57,7 +57,7 @@ func (r *Request) isTrainedOnHandOut(contest hiddentest.State, n Node) bool {
 	if n.IsSelf && r.Test.Offered != nil {
 		return true
 	}
-	handedOut, err := os.ReadFile(filepath.Join(n.Path, hiddentest.Dir, contest.Digest+".csv"))
+	handedOut, err := n.Files.ReadFile(filepath.Join(hiddentest.Dir, contest.Digest+".csv"))
 	return err == nil && r.Model.canRereadFile() && hasContent(r.Model.File, handedOut)
 }
 

@@ -84,7 +84,7 @@ func (e *Evaluator) onLabelled(ctx context.Context, ev *validation.Evidence) {
 	features, answers := make([]api.Features, len(labelled)), make([]string, len(labelled))
 	for k, row := range labelled {
 		features[k].ByName, answers[k] = row.Features, row.Label
-		if v.Self.Number != nil { // 0.2.0 stored 12% as 0.12
+		if v.Self.Number != nil { // a row may have been labelled 0.12 for 12%
 			answers[k] = v.Self.Label(row.Label)
 		}
 		key := collect.Hash(row.Features)

@@ -60,37 +60,18 @@ func OpenNamed(names []string, rule NameRule, folder *state.Folder, file string,
 	return n
 }
 
-// read returns the saved bindings. With FirstKey, the file maps each name to its key, as in earlier releases.
-func (n *Named) read() (map[identity.ID][]string, error) {
-	text, err := os.ReadFile(n.folder.Path(n.file))
+// read returns the saved bindings.
+func (n *Named) read() (bound map[identity.ID][]string, err error) {
+	text, err := n.folder.ReadFile(n.file)
 	if err != nil {
 		return nil, err
 	}
-	bound := map[identity.ID][]string{}
-	if n.rule == EveryKey {
-		err = json.Unmarshal(text, &bound)
-		return bound, err
-	}
-	var keys map[string]identity.ID
-	err = json.Unmarshal(text, &keys)
-	for _, name := range slices.Sorted(maps.Keys(keys)) {
-		bound[keys[name]] = append(bound[keys[name]], name)
-	}
+	err = json.Unmarshal(text, &bound)
 	return bound, err
 }
 
 func (n *Named) save() {
-	var content any = n.bound
-	if n.rule == FirstKey {
-		keys := map[string]identity.ID{}
-		for id, names := range n.bound {
-			for _, name := range names {
-				keys[name] = id
-			}
-		}
-		content = keys
-	}
-	text, _ := json.Marshal(content) // cannot fail for strings
+	text, _ := json.Marshal(n.bound) // cannot fail for strings
 	if err := n.folder.WriteOrRetry(n.file, text); err != nil {
 		n.log.Warn("saving the node ids of named members failed", "file", n.file, "error", err)
 	}

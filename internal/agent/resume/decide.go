@@ -8,6 +8,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
+	"caucus/internal/migrate"
 	"caucus/internal/settings"
 )
 
@@ -76,7 +77,8 @@ func (s *Selection) Decide(c settings.Change, request settings.Request) Decision
 	if !s.isNew {
 		_, c.OtherTask = request.ChangesTask(s.Last)
 	}
-	c.Related = append(s.Last.OthersWithTable(request.Given, s.others), s.Last.RestrictionsByName(s.root, request.Given.Name))
+	byName := s.Last.RestrictionsByName(migrate.Root(s.root), request.Given.Name)
+	c.Related = append(s.Last.OthersWithTable(request.Given, s.others), byName)
 	d := Decide(s.Folder, s.Last, c)
 	d.Record.Script = s.script
 	if name := c.Typed.Name; d.Record.KeepsName && name == s.Last.Folder && name != d.Record.Name {

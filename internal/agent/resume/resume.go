@@ -10,6 +10,7 @@ import (
 
 	"caucus/cluster/machine"
 	"caucus/cluster/state"
+	"caucus/internal/migrate"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/node/api"
@@ -40,9 +41,9 @@ type Selection struct {
 // Find opens the state directory of the requested node. Only trying a folder's lock tells whether its node is running. Find
 // tries as few locks as possible, since a script may be starting the other nodes at the same time.
 func Find(m *machine.Machine, t *terminal.Terminal, root string, request settings.Request, typed settings.Settings) (*Selection, error) {
-	s := &Selection{machine: m, terminal: t, root: root, others: settings.ReadAll(root)}
+	s := &Selection{machine: m, terminal: t, root: root, others: migrate.Root(root).Served()}
 	for _, l := range s.others {
-		migrateTask(l)
+		migrate.Task(l)
 	}
 	request.InScript = !t.Interactive
 	request.OnlyAdjusts = request.OnlyAdjusts && !request.AsksForNew()
@@ -74,8 +75,13 @@ func Find(m *machine.Machine, t *terminal.Terminal, root string, request setting
 			return nil, err
 		}
 	}
-	s.Last, s.isNew = settings.ReadLast(s.Folder.Path("")), !slices.ContainsFunc(s.others, inFolder(s.Folder.Name()))
-	migrateTask(s.Last)
+	if err := migrate.Folder(s.Folder, migrate.Start{SuggestsHere: request.Given.Has(settings.Here)}); err != nil {
+		s.Folder.Close()
+		return nil, err
+	}
+	s.Last = settings.ReadLast(s.Folder)
+	s.isNew = !slices.ContainsFunc(s.others, inFolder(s.Folder.Name()))
+	migrate.Task(s.Last)
 	s.others = slices.DeleteFunc(s.others, inFolder(s.Folder.Name()))
 	if s.isNew && request.OnlyAdjusts && s.beside { // the user wants to change a node that is running, but has saved no settings yet
 		s.Folder.Close()
@@ -138,7 +144,7 @@ func (s *Selection) Save(next settings.Record, joins bool) {
 		s.terminal.Say("Note: saving the settings failed, so repeat them at the next start: %v", err)
 		return
 	}
-	now := settings.ReadLast(s.Folder.Path(""))
+	now := settings.ReadLast(s.Folder)
 	if changed, back := s.Last.Changes(now); !changed.IsEmpty() {
 		if len(now.Joining) > 0 && len(s.Last.Joining) == 0 {
 			back = settings.Settings{}.Stating(settings.FromFlag, settings.Join)

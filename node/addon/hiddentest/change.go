@@ -25,6 +25,8 @@ type Settings struct {
 	Test    *Test    // if Source is nil, the test file that members are asked about; may be nil
 	HasLent []string // if this node has lent a model trained on all rows of a table, that table's columns
 
+	FormerTarget string // the name under which the leaderboards know the target, if the state's columns were renamed
+
 	Others []OtherTest // those of the user's other nodes
 
 	// Dates returns each row's date if the newest rows should become the hidden test, or nil. It is called when a test is
@@ -46,20 +48,22 @@ type Outcome struct {
 func Change(old State, w Settings) (Outcome, error) {
 	o := Outcome{State: old}
 	s := &o.State
-	s.Tables, s.Dropped, s.Agreed, s.terms060 = slices.Clone(old.Tables), slices.Clone(old.Dropped), slices.Clone(old.Agreed), ""
+	s.Tables = slices.Clone(old.Tables)
+	s.Dropped = slices.Clone(old.Dropped)
+	s.Agreed = slices.Clone(old.Agreed)
+	s.Provisional = ""
 	s.HandsOut = w.Source != nil
 	s.addDropped(w.Dropped)
 	o.Impact = Impact{tests: len(old.Tests), EndsContest: w.NewContest && old.Tests != nil, EndsHandOut: old.HandsOut && !s.HandsOut}
 	if w.Source == nil {
-		s.markTrainedOn(w.Learns)
+		s.MarkTrainedOn(w.Learns)
 		if t := w.Test; t != nil && t.images == nil {
 			o.listTestAnswers(t.cells, t.answer, t.unused, t.asked.Has)
 		}
 		return o, nil
 	}
-	c := &change{Outcome: &o, Settings: w, answer: w.Source.whole.AnswerName, isOf060: old.terms060 == w.Source.terms()}
+	c := &change{Outcome: &o, Settings: w, answer: w.Source.whole.AnswerName, isProvisional: old.Provisional == w.Source.Terms()}
 	s.File, s.Sheet = w.Source.absPath, w.Source.sheetName
-	c.legacyTarget = s.migrateNames(w.Source)
 	known := slices.Clone(s.Tables)
 	c.matching = s.takeTable(w.Source.cells)
 	c.isOtherTable = len(known) > 0 && c.old != known[len(known)-1]
@@ -95,13 +99,36 @@ func (s *State) addDropped(columns []string) {
 	}
 }
 
-// markTrainedOn records that this node's own model is trained on all rows of the table that has these columns.
-func (s *State) markTrainedOn(columns []string) {
+// MarkTrainedOn records that this node's own model is trained on all rows of the table that has these columns.
+func (s *State) MarkTrainedOn(columns []string) {
 	for i, table := range s.Tables {
 		if rowmatch.SharesNames(columns, table.Names) {
 			s.Tables[i] = table.edited(func(r *row) { r.IsLearnt = r.IsLearnt || !r.IsAbsent })
 		}
 	}
+}
+
+// AddTable records a table of which members have received all rows but the hidden ones. cells has the hashes by column
+// and row.
+func (s *State) AddTable(names []string, cells [][]uint32, isHidden []bool) {
+	now := &record{Names: names, Cells: cells, Rows: make([]row, len(isHidden))}
+	m := s.takeTable(now)
+	m.FindRows("", nil)
+	r := m.merged()
+	r.endContest()
+	for i, id := range now.keys() {
+		r.Rows[i].ID = id
+		if isHidden[i] {
+			r.Rows[i].Side = hidden
+			r.Drawn = append(r.Drawn, id)
+		} else {
+			r.Rows[i].Side = handedOut
+			r.Rows[i].Offer = 1
+		}
+	}
+	s.Tables = append(s.Tables, r)
+	s.Offers = 1
+	s.Sent = 1
 }
 
 // takeTable finds the saved earlier version of a table, and removes it from s.Tables. It returns a matching of the two
@@ -121,11 +148,10 @@ type change struct {
 	*Outcome
 	Settings
 	*matching
-	answer  string // name of the target column
-	isOf060 bool   // the state is from release 0.6.0, and neither the file nor the use of --test has changed
+	answer        string // name of the target column
+	isProvisional bool   // the source is that of State.Provisional
 
-	isOtherTable bool   // the file is not a version of the table that was last handed out
-	legacyTarget string // see State.migrateNames
+	isOtherTable bool // the file is not a version of the table that was last handed out
 
 	table     *record    // the saved history of the table's rows, merged with the current file
 	exposures []exposure // what members may know of each row of the file
@@ -188,7 +214,7 @@ func (c *change) withholdTest() error {
 			known++
 		}
 	}
-	if 10*known > len(test.rows) && !c.isOf060 {
+	if 10*known > len(test.rows) && !c.isProvisional {
 		return fmt.Errorf("you have already handed out %d of the %d rows of %s, so members have their labels. Use a test set with other rows", known, len(test.rows), c.Source.testPath)
 	}
 	c.table.endContest()
@@ -217,9 +243,8 @@ func (c *change) withholdTest() error {
 // competition or too few of them are left; then it draws new ones.
 func (c *change) hideRows() error {
 	hiddenRows := c.table.indexes(row.isHidden)
-	// A test saved by release 0.6.0 may be incomplete, and is then drawn again. That release drew the rows at each start,
-	// but saved them only when a member fetched the table.
-	isUnwritten := c.isOf060 && (slices.Contains(c.From, -1) || len(hiddenRows) != len(c.table.Drawn))
+	// A provisional test may be incomplete, and is then drawn again.
+	isUnwritten := c.isProvisional && (slices.Contains(c.From, -1) || len(hiddenRows) != len(c.table.Drawn))
 	if c.NewContest || isUnwritten || len(hiddenRows) < MinRows {
 		return c.begin()
 	}
@@ -241,7 +266,7 @@ func (c *change) hideRows() error {
 func (c *change) begin() error {
 	units := c.units()
 	var dates []float64
-	if c.Dates != nil && (!c.isOf060 || c.NewContest) {
+	if c.Dates != nil && (!c.isProvisional || c.NewContest) {
 		dates = c.Dates()
 	}
 	rows := draw(c.Source.shared().without(c.answer).keys(), units, c.exposures, dates)
@@ -249,7 +274,7 @@ func (c *change) begin() error {
 		return fmt.Errorf("only %d of the %d rows can be held out, and a test set needs %d. Use a larger table, or a separate test set. %w",
 			len(rows), len(units), MinRows, advice.ChooseTestFile)
 	}
-	if c.table.Drawn != nil && !c.NewContest && !c.isOf060 {
+	if c.table.Drawn != nil && !c.NewContest && !c.isProvisional {
 		c.Impact.EndsContest, c.Impact.IsLost = true, true
 	}
 	c.table.endContest()
@@ -261,7 +286,7 @@ func (c *change) begin() error {
 		r.Side, c.table.Drawn = hidden, append(c.table.Drawn, r.ID)
 	}
 	key := testKey(c.table.Drawn, c.Source.whole.Target, c.Source.whole.Numbers != nil)
-	c.Impact.Resumes = !c.NewContest && slices.ContainsFunc(c.State.Tests, func(t savedTest) bool { return t.Key == key })
+	c.Impact.Resumes = !c.NewContest && slices.ContainsFunc(c.State.Tests, func(t SavedTest) bool { return t.Key == key })
 	exposures := rowmatch.Count(table.Pick(c.exposures, rows))
 	c.Impact.Drawn, c.Impact.Asked, c.Impact.Known, c.Impact.AreNewest = len(rows), exposures[wasKeptBack], exposures[mayBeHandedOut], hasNewest(dates, rows)
 	return nil
@@ -315,7 +340,7 @@ func (c *change) makeOffer() {
 	}
 	for _, name := range c.old.Targets {
 		if c.NewName(name) == c.answer {
-			c.Hidden.formerTarget = cmp.Or(c.legacyTarget, name)
+			c.Hidden.formerTarget = cmp.Or(c.FormerTarget, name)
 		}
 	}
 	for _, r := range table.Pick(c.table.Rows, hiddenRows) {

@@ -38,7 +38,7 @@ func (r result) whyIncomparable() string {
 // tolerance is how many test rows may be edited for a score that keeps its rank: 5%, and at least one.
 func (t *Test) tolerance() int { return max(1, t.Len()/20) }
 
-// mismatch returns the value for r.Mismatch. p has r's predictions, and is empty if release 0.6.0 has scored it.
+// mismatch returns the value for r.Mismatch. p has r's predictions, and is empty if they were not saved.
 func (t *Test) mismatch(r result, p predictionSet) string {
 	if column := t.lacks(r.Columns); column != "" {
 		return "it was scored while the test still had the column " + column
@@ -87,7 +87,7 @@ func (t *Test) editedRows(r result, p predictionSet) int {
 		counts = append(counts, n)
 	}
 	names := p.Columns
-	if names == nil { // releases before 0.8.0 did not store them
+	if names == nil { // the score was saved without them
 		names = t.asked.List
 	}
 	for _, indexes := range t.locateColumns(names) {

@@ -14,12 +14,12 @@ import (
 // members would download it at once.
 func (c *change) checkAgreed() error {
 	s, source := &c.State, c.Source
-	if slices.Contains(s.Agreed, source.terms()) {
+	if slices.Contains(s.Agreed, source.Terms()) {
 		return nil
 	}
 	switch {
 	case c.HandOutTyped || !c.AnyEdited(c.answer):
-		s.Agreed = append(s.Agreed, source.terms())
+		s.Agreed = append(s.Agreed, source.Terms())
 		return nil
 	case slices.Contains(s.Agreed, source.content):
 		return fmt.Errorf("with a separate test set, members also get the rows that were hidden so far. %w", advice.ConfirmHandOut)
@@ -42,7 +42,7 @@ func (c *change) needConsent() []bool {
 
 // listRows counts the rows that were withheld so far but would now go to members, so that c.Impact can warn the user.
 func (c *change) listRows() {
-	if c.isOf060 && !c.NewContest {
+	if c.isProvisional && !c.NewContest {
 		return
 	}
 	leaving := rowmatch.Count(table.Pick(c.keptBack, c.table.indexes(row.isHandedOut)))

@@ -91,7 +91,7 @@ func (c *change) units() []int32 {
 	}
 	switch {
 	case !rowmatch.OftenRepeat(keys):
-	case c.isOf060 || !c.Source.hasCopies():
+	case c.isProvisional || !c.Source.hasCopies():
 		clear(keys) // the zero key matches no other row
 	default:
 		// In regression, duplicates must have equal targets too. Class labels are not compared, so rows with equal features stay

@@ -116,7 +116,7 @@ func (m *matching) columnEdits(before, now []string) (phrases, common []string) 
 // summariseEdits tells the organiser what has changed in the training table and in the hidden test since the last start. It
 // returns "" if nothing has, or if a new competition begins. Call it before makeOffer replaces State.Columns.
 func (c *change) summariseEdits() string {
-	if len(c.old.Rows) == 0 || c.Impact.Drawn > 0 || c.isOf060 {
+	if len(c.old.Rows) == 0 || c.Impact.Drawn > 0 || c.isProvisional {
 		return ""
 	}
 	var inColumns []string

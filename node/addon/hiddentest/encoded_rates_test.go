@@ -52,7 +52,7 @@ func TestEncodedRates(t *testing.T) {
 				known.Rows[i].Side = hidden
 			}
 			handsOut := State{Tables: []*record{known}, File: path}
-			tests := State{Tests: []savedTest{{Cells: known, Source: filepath.Base(path), Rows: n}}}
+			tests := State{Tests: []SavedTest{{Cells: known, Source: filepath.Base(path), Rows: n}}}
 			for name, rows := range map[string]int{
 				"leak: 80% of the table":       handsOut.CountHidden(asArray(own.pick(random.Perm(n)[:8*n/10]))),
 				"leak: superset of the test":   tests.CountInTest(asArray(all.pick(order[:2*n])), path),

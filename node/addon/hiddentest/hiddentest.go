@@ -81,8 +81,7 @@ func Start(s *server.Server, config Config) (*Contest, error) {
 	}
 	var err error
 	switch {
-	case c.Offered != nil:
-		err = t.Folder.ProtectTest()
+	case c.Offered != nil: // an organiser takes no table
 	case c.Taken != nil:
 		c.next, err = c.Taken.Offer, c.Taken.saveAsTaken(c.dir)
 	case c.Takes:

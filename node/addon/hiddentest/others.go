@@ -26,7 +26,7 @@ type OtherRows struct {
 // second one would otherwise hand out most hidden rows of the first.
 func (c *change) listRowsOfOthers() {
 	newlyOffered := c.table.indexes(func(r row) bool { return r.isHandedOut() && r.Offer == 0 })
-	if len(c.Others) == 0 || len(newlyOffered) == 0 || c.isOf060 {
+	if len(c.Others) == 0 || len(newlyOffered) == 0 || c.isProvisional {
 		return
 	}
 	leaving := TrainingRows{cells: c.Source.cells.pick(newlyOffered), text: c.Source.all.pick(newlyOffered)}

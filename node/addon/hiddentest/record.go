@@ -38,7 +38,7 @@ type record struct {
 	Rows     []row
 	Drawn    []uint64 // IDs of the rows that were hidden when the competition began; nil with a separate test file
 	Targets  []string // past and current target columns, oldest first, whose values in the test rows are still secret
-	Dropped  []string // its columns that --drop has kept from members; since 0.10.0
+	Dropped  []string // its columns that --drop has kept from members
 }
 
 // recordOf returns the record of a file that was never seen before.

@@ -103,7 +103,7 @@ func (k *scorekeeper) contributors() (counted results, key ensembleKey) {
 		}
 	}
 	for id, r := range counted {
-		key.models += table.Hash(r.Answers, fmt.Sprint(id, r.Order == 0)) // a result of 0.6.0 has no Order, and no stored votes
+		key.models += table.Hash(r.Answers, fmt.Sprint(id, r.Order == 0)) // a result without Order has no stored votes
 	}
 	return counted, ensembleKey{key.models | 1, key.paid | 1}
 }

@@ -28,8 +28,8 @@ func (s State) WithTest(t *Test, isNew bool, now time.Time) State {
 		t.Notes = append(t.Notes, fmt.Sprintf("the test file has changed: %s. %s", strings.Join(edits, ", "), scoresAfterEdit))
 	}
 	if i < 0 || isNew {
-		kept := savedTest{Board: t.board, Began: now.UTC()}
-		if slices.ContainsFunc(s.Tests, func(other savedTest) bool { return other.Board == t.board }) {
+		kept := SavedTest{Board: t.board, Began: now.UTC()}
+		if slices.ContainsFunc(s.Tests, func(other SavedTest) bool { return other.Board == t.board }) {
 			kept.Board = fmt.Sprintf("board-%x-%d.json", t.key, len(s.Tests)+1)
 		}
 		if s.Tests != nil {
@@ -82,7 +82,7 @@ func (s State) findTest(t *Test) (index int, edits []string) {
 }
 
 // match pairs each row of the test file t with a row of the saved test. It returns nil unless t is an edited version of it.
-func (kept savedTest) match(t *Test) *matching {
+func (kept SavedTest) match(t *Test) *matching {
 	if kept.Cells == nil || t.cells == nil || kept.Target != t.target || kept.IsNumber != t.isNumber {
 		return nil
 	}
@@ -129,11 +129,11 @@ type result struct {
 	Columns     []string `json:"columns,omitempty"` // the test's columns that the model received
 	MembersOnly bool     `json:"members_only,omitempty"`
 	Team        teamID   `json:"team,omitzero"`     // this node's team at scoring time; members see only their own team's results
-	IsEarlier   bool     `json:"earlier,omitempty"` // scored while this node was in another team; only 0.6.0 sets it
+	IsEarlier   bool     `json:"earlier,omitempty"` // scored while this node was in another team; only read, since Team says that now
 	IsRemoved   bool     `json:"removed,omitempty"` // the member was removed from the team; only "caucus marks" lists it
 	IsMailed    bool     `json:"mailed,omitempty"`  // the model came as a file (--with)
 
-	// Hashes that identify what was measured. Added in 0.7.0.
+	// Hashes that identify what was measured.
 	Version uint64 `json:"version,omitempty"` // version of the test
 	Order   uint64 `json:"order,omitempty"`   // hash of the test's inputs, in order
 	Card    uint64 `json:"card,omitempty"`    // hash of the model's card
@@ -141,7 +141,7 @@ type result struct {
 
 	Latest scoringRun `json:"latest,omitzero"` // the last time the model was asked; may be newer than Figure: see outlastsEdit
 
-	// These fields let a member go back to an earlier model without raising Tries. Added in 0.7.0.
+	// These fields let a member go back to an earlier model without raising Tries.
 	Earlier []uint64 `json:"earlier_answers,omitempty"` // earlier values of Answers
 	Asked   uint64   `json:"asked,omitempty"`           // Version when the model answered; rescoring leaves it unchanged
 
@@ -157,7 +157,7 @@ type result struct {
 	Lacks           string `json:"lacks,omitempty"`         // a column that the model needs, and did not get
 	NotNow          string `json:"not_now,omitempty"`       // why the member's current model has no score
 
-	// Set by rescore, and saved for when the test has ended. Added in 0.8.0.
+	// Set by rescore, and saved for when the test has ended.
 	EditedRows int    `json:"edited_rows,omitempty"` // in how many rows HadOtherCells holds
 	Mismatch   string `json:"mismatch,omitempty"`    // why Figure is not comparable with a score on the test's present inputs
 }
@@ -254,7 +254,7 @@ func (k *scorekeeper) isUnchanged(m *team.Member, old, now result) bool {
 // isNewTry reports whether the predictions changed because of the member's model, and not because the test changed.
 func (k *scorekeeper) isNewTry(old, now result) bool {
 	hasOtherQuestions := old.Order != now.Order || old.Version != now.Version || old.Table != now.Table && old.Card != 0
-	isSameModel := old.Card == now.Card || old.Card == 0 && old.IsOutdated // 0.6.0 did not store the card's hash
+	isSameModel := old.Card == now.Card || old.Card == 0 && old.IsOutdated // the card's hash may be unknown
 	return old.Tries == 0 || now.Answers != old.Answers && k.test.lacks(old.Columns) == "" && !(hasOtherQuestions && isSameModel)
 }
 
@@ -294,7 +294,7 @@ func (c *Contest) ScoreArchive() []api.Marks {
 			marks.Board.Note = fmt.Sprintf("its file %s cannot be read: %v", kept.Board, err)
 		}
 		for _, r := range read {
-			if kept.Key == 0 { // 0.6.0 did not store whether the test was a regression, so guess
+			if kept.Key == 0 { // it is unknown whether the test was a regression, so guess
 				marks.Board.IsNumber = marks.Board.IsNumber || r.Figure > 1 || self.Number != nil
 			}
 		}

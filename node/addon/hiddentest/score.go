@@ -132,7 +132,7 @@ func (k *scorekeeper) rescore(id identity.ID, r result) result {
 	var p predictionSet
 	mayDiffer := r.IsOutdated || r.Order != t.order
 	if mayDiffer && (!collect.Load(k.team.Folder, t.predictionFile(id), &p) || p.Answers != r.Answers) {
-		p = predictionSet{} // 0.6.0 did not save the predictions
+		p = predictionSet{} // the predictions were not saved
 	}
 	r.HadOtherNumbers, r.EditedRows = false, t.editedRows(r, p)
 	r.HadOtherCells = r.EditedRows > 0

@@ -1,6 +1,7 @@
 package hiddentest
 
 import (
+	"bytes"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -21,8 +22,8 @@ type Source struct {
 
 	absPath, sheetName string
 
-	content string // a digest of the file
-	legacy  legacyReading
+	file    *textTable
+	content string // a digest of file
 
 	testPath string
 	test     *textTable // the test file; if nil, the test is drawn from the table
@@ -37,11 +38,10 @@ func ReadSource(path, sheetName string, whole *dataset.Dataset, testPath string)
 	if err != nil {
 		return nil, err
 	}
-	s := &Source{path: path, whole: whole, all: file.pick(whole.InFile), content: digest(file.text(',')), testPath: testPath}
+	s := &Source{path: path, whole: whole, file: file, all: file.pick(whole.InFile), content: digest(file.text(',')), testPath: testPath}
 	s.all.header[slices.Index(file.names, whole.AnswerName)] = whole.AnswerName // the file may leave the target column unnamed
 	s.cells = recordOf(s.all, file.counters())
 	s.sheetName = sheetName
-	s.legacy = newLegacyReading(dataset.LegacyNames(path, tablefile.Layout{Sheet: sheetName}), file)
 	s.absPath, _ = filepath.Abs(path) // fails only without a working directory
 	if testPath == "" {
 		return s, nil
@@ -67,10 +67,17 @@ func (s *Source) hasCopies() bool {
 	return !rowmatch.RepeatByChance(s.cells.without(s.unused()...).Cells)
 }
 
-// terms identifies what the user agrees to share with --hand-out: this file content, with or without a separate test file.
-func (s *Source) terms() string { return terms(s.content, s.test != nil) }
+// Terms identifies what the user agrees to share with --hand-out: this file content, with or without a separate test file.
+func (s *Source) Terms() string { return Terms(s.content, s.test != nil) }
 
-func terms(content string, hasTest bool) string {
+// TermsWithoutNames is like Terms, for a reading of the file that takes its first row for the header.
+func (s *Source) TermsWithoutNames() string {
+	_, rows, _ := bytes.Cut(s.file.text(','), []byte("\n"))
+	return Terms(digest(rows), s.test != nil)
+}
+
+// Terms returns Source.Terms for the digest of a file.
+func Terms(content string, hasTest bool) string {
 	if hasTest {
 		return content + " with a test"
 	}

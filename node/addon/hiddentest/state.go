@@ -19,6 +19,9 @@ import (
 	"caucus/cluster/state"
 )
 
+// StateFile is the file with the State, in a state directory.
+const StateFile = Dir + "/" + stateFile
+
 // Names of the files in Dir.
 const (
 	stateFile    = "contest.gob"
@@ -31,25 +34,28 @@ const (
 type State struct {
 	Tables  []*record // cell hashes of each table that members were given rows of, the most recent last
 	Dropped []string  // the columns that --drop has kept from members
-	Agreed  []string  // identifies each file that the user has agreed to give to members; see Source.terms
-	Tests   []savedTest
+	Agreed  []string  // identifies each file that the user has agreed to give to members; see Source.Terms
+	Tests   []SavedTest
 	Copies  []string // the code of each ExportConfirmation that the user has agreed to
 
 	File, Sheet string   // where the table is that was last handed out
-	Columns     []string // the columns that members got of it; nil if a release before 0.8.0 saved the state
+	Columns     []string // the columns that members got of it; nil if unknown
 
 	HandsOut bool
 	Digest   string // hash of the training table that was last offered to members
 	Offers   int32  // version number of that table; incremented whenever Digest changes
 	Sent     int32  // the latest version of the table that any member has downloaded
 
+	// Provisional has the Source.Terms of a table whose test was drawn at each start, so that Tables may lack some of its
+	// rows. The next Change completes the test, and clears this.
+	Provisional string
+
 	checksum string // checksum of the file that the state was loaded from
-	terms060 string // identifies the file that release 0.6.0 gave to members (see Source.terms); set only just after an upgrade
 }
 
-// A savedTest is the saved description of a hidden test that has a leaderboard.
-type savedTest struct {
-	Key      uint64 // identifies the test; 0 if it was last used by release 0.6.0
+// A SavedTest is the saved description of a hidden test that has a leaderboard.
+type SavedTest struct {
+	Key      uint64 // identifies the test; 0 if only its Board is known
 	Board    string // name of the file with the scores
 	Source   string // name of the file that the test's rows came from
 	Target   string
@@ -92,26 +98,22 @@ func Load(folder *state.Folder, settings []byte) (s State, err error) {
 			return s, state.CannotWrite(path, err)
 		}
 	}
-	return Peek(folder.Path(""))
+	return Peek(folder)
 }
 
-// StatePath returns the file that has the State of the node with this state directory.
-func StatePath(folder string) string { return filepath.Join(folder, Dir, stateFile) }
-
 // Peek reads the last committed State from the folder of a node, which may be running.
-func Peek(folder string) (s State, err error) {
-	dir, path := filepath.Join(folder, Dir), StatePath(folder)
-	file, err := os.ReadFile(path)
+func Peek(folder state.Files) (s State, err error) {
+	file, err := folder.ReadFile(StateFile)
 	if errors.Is(err, fs.ErrNotExist) {
-		return load060(dir)
+		return State{}, nil
 	}
 	if err == nil {
 		s, err = decode(file)
 	}
 	if err != nil {
-		return State{}, unreadable(path, err)
+		return State{}, Unreadable(folder.Path(StateFile), err)
 	}
-	if text, err := os.ReadFile(filepath.Join(dir, sentFile)); !errors.Is(err, fs.ErrNotExist) {
+	if text, err := folder.ReadFile(filepath.Join(Dir, sentFile)); !errors.Is(err, fs.ErrNotExist) {
 		sent, err := strconv.ParseInt(string(text), 10, 32)
 		if err != nil { // the file is damaged, so assume that members have downloaded every version of the table
 			sent = math.MaxInt32
@@ -121,7 +123,8 @@ func Peek(folder string) (s State, err error) {
 	return s, nil
 }
 
-func unreadable(path string, err error) error {
+// Unreadable returns the error for a damaged file that says which rows were handed out.
+func Unreadable(path string, err error) error {
 	return fmt.Errorf("cannot read which rows were handed out before: %w. If no member has kept them, delete %s", err, path)
 }
 
@@ -131,7 +134,7 @@ func unreadable(path string, err error) error {
 func (s State) Commit(folder *state.Folder, settings []byte, keepSettings func() error) error {
 	dir := folder.Path(Dir)
 	path, staged := filepath.Join(dir, stateFile), filepath.Join(dir, digest(settings)+stagedEnding)
-	file := s.encode()
+	file := s.Encode()
 	if s.checksum == string(file[len(file)-digestLength:]) {
 		return keepSettings()
 	}
@@ -144,9 +147,9 @@ func (s State) Commit(folder *state.Folder, settings []byte, keepSettings func()
 	return state.CannotWrite(path, state.Rename(staged, path))
 }
 
-// encode returns the state as a gob, followed by the records' raw cell hashes and a checksum. The hashes stay outside the
+// Encode returns the state as a gob, followed by the records' raw cell hashes and a checksum. The hashes stay outside the
 // gob, which would copy them several times.
-func (s State) encode() []byte {
+func (s State) Encode() []byte {
 	var cells [][]uint32
 	size := 0
 	s.replaceRecords(func(r *record) *record {

@@ -36,7 +36,7 @@ func checkFields(t *testing.T, fields []storedField) {
 // storedState decodes only the gob file, since Peek can restore Sent from another one.
 func storedState(t *testing.T, node string, tests int) State {
 	t.Helper()
-	file, err := os.ReadFile(StatePath(filepath.Join(storedNodes, node)))
+	file, err := os.ReadFile(filepath.Join(storedNodes, node, StateFile))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -178,8 +178,8 @@ func (t *Test) Prepare(own ml.Card) error {
 	return nil
 }
 
-// keyFor returns the hash that identifies the test, given the name of its target column. The formula must stay as in
-// release 0.6.0, because saved leaderboards are named after the hash.
+// keyFor returns the hash that identifies the test, given the name of its target column. The formula must never
+// change, because saved leaderboards are named after the hash.
 func (t *Test) keyFor(target string) uint64 {
 	if t.IsHidden {
 		return testKey(t.drawn, target, t.isNumber)

@@ -11,7 +11,7 @@ import (
 
 // apartColumn is an extra column that keeps rows with equal features apart, such as two that differed only in a column
 // removed by --drop. On disk it holds the row's id. Teammates get only a counter: 2 for the second equal row, 3 for the
-// third. Older releases treat it like any other column.
+// third.
 const apartColumn = "(which of equal rows)"
 
 // id identifies one of this node's rows by a keyed hash of its features before --drop. If the user labels the same row again,
@@ -35,17 +35,6 @@ func (s *Store) forSaving(rows []Packed) []Packed {
 		}
 	}
 	return kept
-}
-
-// withCopiesApart gives ids to the copies of an image that a release before 0.8.0 has stored, which told them apart by path.
-func (s *Store) withCopiesApart(stored []Packed) []Packed {
-	stored, seen := slices.Clone(stored), map[string]int{}
-	for i, row := range stored {
-		if seen[row.content]++; seen[row.content] > 1 && row.apart == "" {
-			stored[i] = row.withApart(ml.Text(rowmatch.SecretID(s.idKey, row.content, seen[row.content])))
-		}
-	}
-	return stored
 }
 
 // forSharing prepares labelled rows for teammates. It removes the private row ids, and the --drop columns from rows that were

@@ -50,7 +50,8 @@ func Open(folder *state.Folder, c Config, log *slog.Logger) (*Store, error) {
 	if !slices.Contains(s.from, team.Me) {
 		s.from = append([]string{team.Me}, s.from...)
 	}
-	if err := s.load(); err != nil {
+	var err error
+	if s.own, err = readRows(folder, labelsFile, log); err != nil {
 		return nil, err
 	}
 	s.takeSample()
@@ -63,10 +64,9 @@ type Config struct {
 	From []string // whose labels this node uses: "me", "members", names or ids
 	Drop []string // columns to remove from this node's rows
 
-	LegacyNames map[string]string // renames the columns of stored rows; see dataset.LegacyNames
+	FormerNames map[string]string // stored ids may hash these column names; see dataset.FormerNames
 
 	Here      bool // the node runs with --here, so new rows are local
-	WasHere   bool // it last ran with --here, so the rows of releases before 0.9.0 are local
 	KeepsTest bool // this node owns a hidden test, so it shares no labelled rows: they may be rows of that test
 }
 
@@ -128,8 +128,8 @@ func (s *Store) Add(rows []Packed) (left int, err error) {
 	for i := range rows {
 		rows[i].scope = scopeUnder(s.config.Here)
 	}
-	own, had := s.withCopiesApart(s.own), map[string]bool{}
-	for _, row := range own {
+	had := map[string]bool{}
+	for _, row := range s.own {
 		had[s.id(row)] = true
 	}
 	var again, fresh []Packed
@@ -146,21 +146,11 @@ func (s *Store) Add(rows []Packed) (left int, err error) {
 	if left > 0 && len(rows) == 0 {
 		return left, ErrFull
 	}
-	return left, s.replaceWithUndo(distinct(slices.Concat(own, rows), s.id))
+	return left, s.replaceWithUndo(distinct(slices.Concat(s.own, rows), s.id))
 }
 
 // replace overwrites this node's labelled rows, and announces the change. The caller must hold s.mu.
 func (s *Store) replace(own []Packed) error {
-	if len(own) > MaxRows { // make releases before 0.3.0 refuse the folder: they would truncate a file this long
-		if err := s.folder.Upgrade(); err != nil {
-			return err
-		}
-	}
-	if slices.ContainsFunc(own, func(row Packed) bool { return row.isImage }) {
-		if err := s.folder.ProtectImages(); err != nil {
-			return err
-		}
-	}
 	if err := s.writeRows(labelsFile, own); err != nil {
 		return err
 	}

@@ -214,17 +214,3 @@ func TestAMovedImageGetsItsNewLabel(t *testing.T) {
 		}
 	}
 }
-
-func TestStoredCopiesOfAnImageOutlastAnAddition(t *testing.T) {
-	root := t.TempDir()
-	_, folder := open(t, root)
-	line := `{"features":{"` + ml.FirstEmbeddingColumn + `":0.5,"` + ml.ImageColumn().Name + `":"file:///PATH"},"label":"cat"}` + "\n"
-	if err := folder.Write("labels.jsonl", []byte(line+strings.Replace(line, "PATH", "copy", 1))); err != nil {
-		t.Fatal(err)
-	}
-	folder.Close()
-	l, _ := open(t, root)
-	if err := add(l, rows(0, 1)); err != nil || l.Labels().Given["bo"] != 3 {
-		t.Errorf("it has %v: %v", l.Labels().Given, err)
-	}
-}

@@ -9,9 +9,8 @@ import (
 type scope string
 
 const (
-	unknownScope scope = ""      // stored by a release before 0.9.0; see Store.migrate
-	teamScope    scope = "team"  // leaves unless the node runs with --here
-	localScope   scope = "local" // labelled under --here; never leaves until the user calls Share
+	teamScope  scope = "team"  // leaves unless the node runs with --here
+	localScope scope = "local" // labelled under --here; never leaves until the user calls Share
 )
 
 func scopeUnder(here bool) scope {

@@ -9,7 +9,6 @@ import (
 	"io/fs"
 	"log/slog"
 	"maps"
-	"os"
 	"slices"
 
 	"caucus/cluster/state"
@@ -81,12 +80,18 @@ type storedRow struct {
 
 func (stored storedRow) row() Row {
 	row := stored.rowJSON.row()
-	row.scope = stored.Scope
+	row.scope = localScope
+	if stored.Scope == teamScope { // only a row that says so may leave
+		row.scope = teamScope
+	}
 	return row
 }
 
 // Key returns the same key as Row.Key.
 func (p Packed) Key() string { return p.key }
+
+// Content identifies a row whatever its id: by its features, or for an image by its embedding.
+func (p Packed) Content() string { return p.content }
 
 func (p Packed) label() string { return p.Label }
 func (r Row) label() string    { return r.Label }
@@ -147,18 +152,8 @@ func stableSample[R labelled](rows []R, n int) []R {
 	return all[:min(n, len(all))]
 }
 
-// writeRows writes one line of JSON for each row. It first locks out the releases that would misread them.
+// writeRows writes one line of JSON for each row.
 func (s *Store) writeRows(file string, rows []Packed) error {
-	if slices.ContainsFunc(rows, Packed.isLocal) {
-		if err := s.folder.ProtectLocalLabels(); err != nil {
-			return err
-		}
-	}
-	if s.config.LegacyNames != nil && len(rows) > 0 {
-		if err := s.folder.ProtectColumnNames(); err != nil {
-			return err
-		}
-	}
 	size := 0
 	for _, row := range rows {
 		size += len(row.key) + len(row.Label) + len(`{"features":,"label":"","scope":"local"} `)
@@ -184,7 +179,7 @@ func writeFile(folder *state.Folder, file string, data []byte) error {
 
 // readFile treats a missing file as an empty one.
 func readFile(folder *state.Folder, file string) ([]byte, error) {
-	data, err := os.ReadFile(folder.Path(file))
+	data, err := folder.ReadFile(file)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("cannot read this node's labelled rows: %w", err)
 	}

@@ -68,7 +68,7 @@ func (s *Store) Undo() error {
 	if err != nil {
 		return err
 	}
-	return s.replaceWithoutUndo(s.migrate(rows))
+	return s.replaceWithoutUndo(rows)
 }
 
 // Clear deletes all labelled rows of this node.

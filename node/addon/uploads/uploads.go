@@ -31,9 +31,9 @@ const unfinished = ".unfinished" // subfolder for uploads in progress
 
 // A Store manages the uploads of one node.
 type Store struct {
-	dir    string         // the folder for all new uploads
-	oldDir string         // where releases before 0.7.0 put uploads; differs from dir only on Windows
-	prefix *regexp.Regexp // matches the folder part of an upload's path
+	dir        string         // the folder for all new uploads
+	roamingDir string         // in the state directory; differs from dir only on Windows, where saved settings may name files in it
+	prefix     *regexp.Regexp // matches the folder part of an upload's path
 
 	mu   sync.Mutex
 	used []string // paths of the files that the node uses, including files named on the command line
@@ -41,7 +41,7 @@ type Store struct {
 
 // Open returns the store of the node with this state directory, and deletes partial uploads left by a killed node.
 func Open(m *machine.Machine, folder *state.Folder) *Store {
-	s := &Store{dir: m.NonRoaming(folder.Path(dirName)), oldDir: folder.Path(dirName)}
+	s := &Store{dir: m.NonRoaming(folder.Path(dirName)), roamingDir: folder.Path(dirName)}
 	var patterns []string
 	for _, dir := range s.dirs() {
 		_ = os.RemoveAll(filepath.Join(dir, unfinished)) // ignore the error: the next start tries again
@@ -51,14 +51,14 @@ func Open(m *machine.Machine, folder *state.Folder) *Store {
 	return s
 }
 
-func (s *Store) dirs() []string { return slices.Compact([]string{s.dir, s.oldDir}) }
+func (s *Store) dirs() []string { return slices.Compact([]string{s.dir, s.roamingDir}) }
 
-// locate returns the path of an upload: in dir if it is there, and otherwise in oldDir, where it need not exist.
+// locate returns the path of an upload: in dir if it is there, and otherwise in roamingDir, where it need not exist.
 func (s *Store) locate(name string) string {
 	if path := filepath.Join(s.dir, name); state.Exists(path) {
 		return path
 	}
-	return filepath.Join(s.oldDir, name)
+	return filepath.Join(s.roamingDir, name)
 }
 
 // Use sets the files that the node is using. The store will neither replace nor delete them.
@@ -241,7 +241,7 @@ func (s *Store) Put(name string, r *http.Request) (upload api.Upload, err error)
 		err := install(whole, path)
 		if err != nil {
 			_ = state.Rename(whole+".old", path) // restore the old upload, if there was one
-		} else if replaced := filepath.Join(s.oldDir, upload.Name); !sameFile(replaced, path) {
+		} else if replaced := filepath.Join(s.roamingDir, upload.Name); !sameFile(replaced, path) {
 			_ = os.RemoveAll(replaced) // ignore the error: the new upload is found first
 		}
 		return err

@@ -103,7 +103,6 @@ func (r *Result) mute(audited []audit.Verdict) (muted team.IDs, verdicts map[ide
 			now = audited[j]
 		}
 		earlier, hasFailed := v.Learned.Verdicts[m.ID]
-		hasFailed = hasFailed || v.Learned.Muted.Has(m.ID) // release 0.9.0 saved no verdicts
 		switch {
 		case now.IsBeaten && now.HasQuorum:
 			verdicts[m.ID] = team.Verdict{Model: m.ModelHash(), Rival: team.Skill(now.Rival)}

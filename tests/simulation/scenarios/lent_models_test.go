@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/cluster/state"
 	stored "caucus/internal/settings"
 	"caucus/node/api"
 	"caucus/node/vote"
@@ -41,7 +42,7 @@ func (s *scenario) export(p *person, words []string) {
 // exportTable runs "caucus export", which must keep back what the person's node with that table does.
 func (s *scenario) exportTable(p *person) ([]byte, error) {
 	s.file(p, "own")
-	last := stored.ReadLast(filepath.Join(p.Home, "nodes", p.Name)).Effective
+	last := stored.ReadLast(state.Dir(filepath.Join(p.Home, "nodes", p.Name))).Effective
 	isServed := last.Data == p.path("own")
 	args := []string{p.path("own"), "--label=result", "--model=tree"}
 	if !isServed || len(last.Drop) == 0 {
@@ -79,7 +80,7 @@ var fileSettings = []string{"answers", "id", "allow-guessing", "with"}
 
 // addFileSettings adds the settings that a node has saved, and that the web UI does not show.
 func (p *person) addFileSettings(now settings) settings {
-	saved := stored.ReadLast(filepath.Join(p.Home, "nodes", p.Name)).Effective
+	saved := stored.ReadLast(state.Dir(filepath.Join(p.Home, "nodes", p.Name))).Effective
 	for _, name := range fileSettings {
 		now[name], _, _ = strings.Cut(filepath.Base(saved.Text(stored.Key(name))), ".")
 		now[name], _, _ = strings.Cut(now[name], "-") // an upload has a number, as in cy-2.caucus

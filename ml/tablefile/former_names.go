@@ -5,23 +5,23 @@ import (
 	"strconv"
 )
 
-// LegacyNames maps the column names that releases up to 0.7.0 read from this file to the present ones. It returns nil
+// FormerNames maps the column names that releases up to 0.7.0 read from this file to the present ones. It returns nil
 // unless those releases decided differently whether the first line is a header.
-func (t *Reader) LegacyNames() map[string]string {
-	if t.legacyHeader == nil {
+func (t *Reader) FormerNames() map[string]string {
+	if t.formerHeader == nil {
 		return nil
 	}
-	var legacy Reader
-	legacy.setNames(t.legacyHeader, nil)
+	var former Reader
+	former.setNames(t.formerHeader, nil)
 	names := map[string]string{}
-	for i := range min(len(legacy.names), len(t.names)) {
-		names[legacy.names[i]] = t.names[i]
+	for i := range min(len(former.names), len(t.names)) {
+		names[former.names[i]] = t.names[i]
 	}
 	return names
 }
 
-// legacyHeader returns the header that releases up to 0.7.0 made of a first line, or nil if they agree with isHeader.
-func legacyHeader(first []string, columns []columnSample, isHeader bool) []string {
+// formerHeader returns the header that releases up to 0.7.0 made of a first line, or nil if they agree with isHeader.
+func formerHeader(first []string, columns []columnSample, isHeader bool) []string {
 	switch wasHeader := areNames(first, columns, wereNumericNames); {
 	case wasHeader == isHeader:
 		return nil

@@ -11,7 +11,7 @@ import (
 	"caucus/ml/tablefile"
 )
 
-func TestLegacyNames(t *testing.T) {
+func TestFormerNames(t *testing.T) {
 	type names = map[string]string
 	for _, c := range []struct {
 		name, first string
@@ -30,14 +30,14 @@ func TestLegacyNames(t *testing.T) {
 			if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			if got := dataset.LegacyNames(path, tablefile.Layout{}); !maps.Equal(got, c.want) {
+			if got := dataset.FormerNames(path, tablefile.Layout{}); !maps.Equal(got, c.want) {
 				t.Errorf("got %v, want %v", got, c.want)
 			}
 		})
 	}
 }
 
-func TestSettingsMayHaveLegacyNames(t *testing.T) {
+func TestSettingsMayHaveFormerNames(t *testing.T) {
 	for _, c := range []struct {
 		name, first string
 		options     dataset.Options

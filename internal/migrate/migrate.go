@@ -1,0 +1,88 @@
+// Package migrate brings what earlier releases have stored in a state directory to the current format, so that all other
+// packages know only that one.
+//
+// There are two stages. [Folder] runs the steps that need only the directory, once, and then raises its format number.
+// [Peek] runs them in memory, for the directory of another node. The second stage needs the user's table, so it is tried
+// at each start: see [Task], [HiddenTest] and [Labels].
+//
+// A step goes by the content of the files, since releases up to 0.11.0 wrote the oldest format number that they could.
+// It must do nothing if it has run before, and each of its writes must leave a directory on which all steps can run
+// again. Then a kill or a full disk loses nothing. It leaves a damaged file to the package that owns it.
+//
+// To add a step, put it into a file of its own, append it to steps, and add its case to the test's table.
+package migrate
+
+import (
+	"fmt"
+
+	"caucus/cluster/state"
+	"caucus/internal/settings"
+)
+
+// A step changes the files in memory.
+type step struct {
+	apply    func(*folder)
+	isPeeked bool // other nodes read these files
+}
+
+// steps is the first stage, in order. Those for the settings come first, since later ones read them.
+var steps = []step{
+	{apply: convertServeJSON, isPeeked: true},
+	{apply: createFoundJSON, isPeeked: true},
+	{apply: keepConfigDrop, isPeeked: true},
+	{apply: inferScriptLines, isPeeked: true},
+	{apply: convertHiddenTest, isPeeked: true},
+	{apply: keepForAnyone},
+	{apply: scopeLabels},
+	{apply: numberImageCopies},
+	{apply: assumeProvedTokens},
+	{apply: invertNameBindings},
+	{apply: addAuditVerdicts},
+	{apply: removeTemporaryFiles},
+}
+
+// Start is what the steps need to know about the start that opens a directory.
+type Start struct {
+	// SuggestsHere is set if the node may have run with --here without saving that: a notebook starts it, or the command
+	// line or the environment states --here, with any value.
+	SuggestsHere bool
+}
+
+// Folder migrates a state directory that has just been opened. After an error the node must not start, and a later call
+// continues.
+func Folder(open *state.Folder, start Start) error {
+	if open.IsMigrated() {
+		return nil
+	}
+	f := newFolder(open.Path(""))
+	f.start = start
+	for _, s := range steps {
+		s.apply(f)
+	}
+	err := f.save(open)
+	if err == nil {
+		err = open.MarkMigrated() // last, since scopeLabels reads the old number
+	}
+	if err != nil {
+		return fmt.Errorf("upgrading the state directory failed, and nothing is lost: %w", err)
+	}
+	return nil
+}
+
+// Peek returns the settings and the hidden test of a state directory in the current format. It writes nothing and takes
+// no lock, so the node may be running, with any release.
+func Peek(path string) state.Files {
+	f := newFolder(path)
+	if f.secrets.Format >= state.Format {
+		return f.Dir
+	}
+	for _, s := range steps {
+		if s.isPeeked {
+			s.apply(f)
+		}
+	}
+	return f
+}
+
+// Root returns the user's nodes in a directory, as Peek reads them.
+func Root(path string) settings.Root { return settings.Root{Path: path, Peek: Peek} }
