@@ -59,7 +59,6 @@ func TestDocLinksResolve(t *testing.T) {
 
 func TestDocPagesNamedInCodeExist(t *testing.T) {
 	sources := readFiles(`^(Makefile|\.ci/.*|(bench|cluster|cmd|configs|internal|ml|node|python|tests)/.*\.(go|py|js|yaml|conf|service|in))$`)
-	sources["a message of an earlier release"] = "docs/operations.md docs/contest.md"
 	for name, source := range sources {
 		for _, found := range regexp.MustCompile(`\b(docs/[\w/-]+\.md)(?:#([\w-]+))?`).FindAllStringSubmatch(source, -1) {
 			if !leadsSomewhere(found[1], found[2]) {

@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/internal/agent/loader"
-	"caucus/internal/output"
 	"caucus/internal/migrate"
+	"caucus/internal/output"
 	"caucus/internal/terminal"
 	"caucus/node/addon/lend"
 	"caucus/node/api"
