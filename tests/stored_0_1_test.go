@@ -8,12 +8,10 @@ import (
 	"path/filepath"
 	"testing"
 
-	"caucus/cluster/state"
-	"caucus/internal/migrate"
 	"caucus/ml"
 	"caucus/ml/train"
-	"caucus/node/addon/labels"
 	"caucus/node/api"
+	"caucus/tests/simulation"
 )
 
 // What 0.1.0 wrote is in testdata/0.1.0, and opens in every later release.
@@ -58,26 +56,14 @@ func TestStoredModels(t *testing.T) {
 }
 
 func TestStoredFolder(t *testing.T) {
-	root := t.TempDir()
-	if err := os.CopyFS(root, os.DirFS("tests/testdata/0.1.0/state/nodes")); err != nil {
-		t.Fatal(err)
-	}
-	folder, err := state.OpenFolder(root, "ana")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer folder.Close()
-	if err := migrate.Folder(folder, migrate.Start{}); err != nil {
-		t.Fatal(err)
-	}
-	if id := folder.Key().ID(); id != "dx4x52qni7svxtfrizue564cgjdc73zs" {
-		t.Errorf("the node is %s now", id)
-	}
-	store, err := labels.Open(folder, labels.Config{}, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if n := len(store.Rows()); n != 24 {
-		t.Errorf("it has %d labelled rows, want 24", n)
-	}
+	simulation.Run(t, func(t *simulation.T) {
+		ana := newOwner(t, "ana").restore("0.1.0/state/nodes/ana")
+		for range 2 {
+			ana.serve("--name", "ana", "--data", testdata("0.1.0/pets.csv"), "--label", "friendly")
+			ana.has(ana.text("GET /members"), `"id":"dx4x52qni7svxtfrizue564cgjdc73zs","name":"ana","model":"tree"`)
+			if got := get[api.Labels](ana, "/labels"); got.Used != 24 {
+				t.Errorf("she has %+v, want 24 labelled rows", got)
+			}
+		}
+	})
 }

@@ -9,7 +9,6 @@ import (
 	"maps"
 	"math"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -29,6 +28,8 @@ import (
 	"caucus/node/addon/pack"
 	"caucus/node/api"
 	"caucus/node/team"
+	"caucus/tests/program"
+	"caucus/tests/simulation"
 )
 
 // A release has its files in testdata. What it wrote and sent opens in every later one.
@@ -87,6 +88,10 @@ var releases = []release{
 		version: "0.10.0", models: 15, model: "queen-linear", settings: map[settings.Key]string{"groups": "6", "drop": "keeper,frames"},
 		row: `{"mass": 36, "site": "forest"}`, labelled: 24, tested: 24, right: 21, hidden: "rooftop", told: "meadow",
 	},
+	{
+		version: "0.11.0", models: 15, model: "queen-linear", settings: map[settings.Key]string{"groups": "6", "drop": "keeper,frames"},
+		row: `{"mass": 36, "site": "forest"}`, labelled: 24, tested: 24, right: 21, hidden: "rooftop", told: "meadow",
+	},
 }
 
 func (r release) path(file string) string { return "tests/testdata/" + r.version + "/" + file }
@@ -100,7 +105,7 @@ func TestFilesOfEarlierReleasesStillWork(t *testing.T) {
 	for _, r := range releases {
 		t.Run(r.version+" models", r.checkModels)
 		t.Run(r.version+" settings", r.checkSettings)
-		t.Run(r.version+" team", r.checkTeam)
+		simulation.RunCase(t, r.version+" team", r.checkTeam)
 		if r.hidden != "" {
 			t.Run(r.version+" pack", r.checkPack)
 		}
@@ -114,7 +119,7 @@ func (r release) checkModels(t *testing.T) {
 	}
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
-			got := r.predict(t, startWith(t, file, node.Config{StateRoot: t.TempDir()}).URL)
+			got := r.predict(t, startWith(t, file).URL)
 			want := stored[api.Predictions](strings.TrimSuffix(file, "caucus") + "json")
 			if !slices.Equal(got.Labels, want.Labels) ||
 				!slices.EqualFunc(got.Predictions, want.Predictions, func(a, b *float64) bool { return near(*a, *b) }) ||
@@ -138,8 +143,10 @@ func (r release) checkSettings(t *testing.T) {
 	}
 }
 
-func (r release) checkTeam(t *testing.T) {
-	ana := r.startAna(t, r.copyState(t, time.Now().Format(time.DateOnly), nil))
+func (r release) checkTeam(t *simulation.T) {
+	o := r.restoreAna(t, upgradeDay.Format(time.DateOnly), nil)
+	r.startAna(o) // the checks are of the second start, which reads what the first has written
+	ana := r.startAna(o)
 	card := stored[map[string]any](r.path("replies/card.json"))
 	for _, other := range []string{"version", "here", "choice"} { // these are of the node, and not of its model
 		delete(card, other)
@@ -156,8 +163,8 @@ func (r release) checkTeam(t *testing.T) {
 			t.Errorf("the link is %s now", link)
 		}
 	}
-	r.checkAnswer(t, ana)
-	awaitRight(t, ana, "ana", r.right, r.tested)
+	r.checkAnswer(t.T, ana)
+	o.awaitRight("ana", r.right, r.tested)
 	own := must(ana.Card(t.Context()))
 	fresh := api.Features{ByName: map[string]ml.Value{own.Columns[0].Name: ml.Number(70)}}
 	one := []api.Labelled{{Features: &fresh, Label: own.Labels[0]}}
@@ -181,7 +188,7 @@ func (r release) checkPack(t *testing.T) {
 }
 
 func TestStoredPackWithFixedWeights(t *testing.T) {
-	for _, r := range []release{{version: "0.9.0"}, {version: "0.10.0"}} {
+	for _, r := range []release{{version: "0.9.0"}, {version: "0.10.0"}, {version: "0.11.0"}} {
 		t.Run(r.version, r.checkFixedWeights)
 	}
 }
@@ -292,6 +299,20 @@ func TestStoredModelKeepsItsRowOrderWarning(t *testing.T) {
 	}
 }
 
+func TestStoredCardOfANotebookKeepsItsError(t *testing.T) {
+	for _, saved := range stored[map[string]struct{ Card team.Card }](testdata("0.11.0/state/nodes/ola/cards.json")) {
+		if isNotebook := saved.Card.Kind == "Ridge"; isNotebook != contains(asJSON(saved.Card.LeakCheck), map[string]any{"loss": 0.53}) {
+			t.Errorf("%s has %+v", saved.Card.Kind, saved.Card.LeakCheck)
+		}
+	}
+}
+
+func TestPreviousReleaseHasStoredFiles(t *testing.T) {
+	if newest := releases[len(releases)-1].version; newest != program.Previous {
+		t.Errorf("the newest stored files are of %s, but the previous release is %s", newest, program.Previous)
+	}
+}
+
 // A pack of 0.3.0 does not say which words are rare, so only its owner sees them.
 func TestOldPackShowsCategoriesOnlyToOwner(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
@@ -310,17 +331,18 @@ func TestOldPackShowsCategoriesOnlyToOwner(t *testing.T) {
 }
 
 func TestStoredImageModel(t *testing.T) {
-	r := release{version: "0.5.0"}
-	cy := startWith(t, r.path("cups.caucus"), node.Config{Name: "cy", StateRoot: r.copyState(t, "2026-12-26", nil)})
-	dark := api.Features{List: ml.Row{ml.Text(images.Inline(must(os.ReadFile(r.path("dark.png")))))}}
-	if got := must(cy.Consensus(t.Context(), dark, api.Options{})); got.Label != "dark" {
-		t.Errorf("got %+v", got)
-	}
-	awaitRight(t, cy, "cy", 2, 2)
+	simulation.RunAlone(t, func(t *simulation.T) {
+		cy := newOwner(t, "cy").restore("0.5.0/state/nodes/cy").serve("--name", "cy", "--model-file", testdata("0.5.0/cups.caucus"))
+		dark := api.Features{List: ml.Row{ml.Text(images.Inline(must(os.ReadFile(testdata("0.5.0/dark.png")))))}}
+		if got := must(cy.API().Consensus(t.Context(), dark, api.Options{})); got.Label != "dark" {
+			t.Errorf("got %+v", got)
+		}
+		cy.awaitRight("cy", 2, 2)
+	})
 }
 
 func TestStoredImageModelStillDetectsFineTexture(t *testing.T) {
-	n := startWith(t, release{version: "0.5.0"}.path("grain.caucus"), node.Config{StateRoot: t.TempDir()})
+	n := startWith(t, release{version: "0.5.0"}.path("grain.caucus"))
 	stripes := image.NewGray(image.Rect(0, 0, 1536, 1536))
 	for i := range stripes.Pix {
 		if x := i % 8; x == 3 || x == 4 {
@@ -338,17 +360,20 @@ func TestStoredImageModelStillDetectsFineTexture(t *testing.T) {
 }
 
 // For this node, years have passed, or its clock is wrong.
-func TestLentModelNeverExpires(t *testing.T) {
+func TestLentModelNeverExpires(t *testing.T) { simulation.Run(t, testLentModelNeverExpires) }
+
+func testLentModelNeverExpires(t *simulation.T) {
 	r := releases[len(releases)-1]
-	root := r.copyState(t, "2019-01-01", map[string]string{"cy": "2020-06-30", "di": "2020-06-10", "eve": "2020-05-01"})
-	for _, start := range []string{"first start", "second start"} {
-		t.Run(start, func(t *testing.T) { r.checkAnswer(t, r.startAna(t, root)) })
+	ana := r.restoreAna(t, "2019-01-01", map[string]string{"cy": "2020-06-30", "di": "2020-06-10", "eve": "2020-05-01"})
+	for range 2 {
+		r.checkAnswer(t.T, r.startAna(ana))
 	}
-	if copies := must(filepath.Glob(root + "/ana/lent/*")); len(copies) != 1 {
+	ana.Stop()
+	if copies := must(filepath.Glob(ana.folder("ana") + "/lent/*")); len(copies) != 1 {
 		t.Errorf("the copies on the disk are %q", copies)
 	}
 	var names []string
-	for _, contact := range stored[[]struct{ Name string }](root + "/ana/members.json") {
+	for _, contact := range stored[[]struct{ Name string }](ana.folder("ana") + "/members.json") {
 		names = append(names, contact.Name)
 	}
 	if !slices.Equal(slices.Sorted(slices.Values(names)), []string{"ben", "cy", "di"}) {
@@ -357,54 +382,38 @@ func TestLentModelNeverExpires(t *testing.T) {
 }
 
 func TestFolderOfALaterRelease(t *testing.T) {
-	root := t.TempDir()
-	folder, err := state.OpenFolder(root, "node")
-	if err != nil {
-		t.Fatal(err)
-	}
-	secret, _ := os.ReadFile(folder.Path("secret.json"))
-	if err := folder.Write("secret.json", bytes.Replace(secret, []byte(`"format":12`), []byte(`"format":13`), 1)); err != nil {
-		t.Fatal(err)
-	}
-	folder.Close()
-	if _, err := state.OpenFolder(root, "node"); err == nil || !strings.Contains(err.Error(), "was written by a newer Caucus") {
-		t.Errorf("got %v", err)
-	}
+	simulation.Run(t, func(t *simulation.T) {
+		o := restoreRestricted(t, "0.11.0", "mona")
+		const file = "nodes/mona/secret.json"
+		o.write(file, bytes.Replace(must(os.ReadFile(o.path(file))), []byte(`"format":4`), []byte(`"format":99`), 1))
+		o.has(fmt.Sprint(o.Serve("--name", "mona")), "was written by a newer Caucus")
+	})
 }
 
-// copyState copies the state folders. Ana has last seen ben, who has lent his model, on one day, and further
-// members on other days. No node is at their address.
-func (r release) copyState(t *testing.T, ben string, others map[string]string) (root string) {
-	root = t.TempDir()
-	if err := os.CopyFS(root, os.DirFS(r.path("state/nodes"))); err != nil {
-		t.Fatal(err)
-	}
-	away := httptest.NewServer(http.NotFoundHandler())
-	t.Cleanup(away.Close)
-	contacts := stored[[]map[string]any](root + "/ana/members.json")
-	contacts[0]["seen"], contacts[0]["urls"] = ben, []string{away.URL}
+// restoreAna copies the state folder of ana. She has last seen ben, who has lent his model, on one day, and further
+// members on other days.
+func (r release) restoreAna(t *simulation.T, ben string, others map[string]string) *owner {
+	ana := newOwner(t, "ana").restore(r.version + "/state/nodes/ana")
+	const file = "nodes/ana/members.json"
+	contacts := stored[[]map[string]any](ana.path(file))
+	contacts[0]["seen"] = ben
 	for name, seen := range others {
 		contacts = append(contacts, map[string]any{"id": strings.Repeat(name[:1], 32), "name": name, "seen": seen})
 	}
-	if err := os.WriteFile(root+"/ana/members.json", must(json.Marshal(contacts)), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return root
+	ana.write(file, must(json.Marshal(contacts)))
+	return ana
 }
 
-func (r release) startAna(t *testing.T, root string) *api.Client {
-	config := node.Config{Name: "ana", StateRoot: root, Drop: strings.Split(r.settings["drop"], ",")}
-	return startWith(t, r.path("models/"+r.model+".caucus"), config)
+// startAna serves her model file, since not all tables are stored.
+func (r release) startAna(ana *owner) *api.Client {
+	return ana.serve("--name", "ana", "--model-file", r.path("models/"+r.model+".caucus"), "--for", "anyone").API()
 }
 
 // startWith starts a node with a model file.
-func startWith(t *testing.T, file string, c node.Config) *api.Client {
+func startWith(t *testing.T, file string) *api.Client {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
-	c.Model, c.Listen, c.For = must(train.Load(bytes.NewReader(must(os.ReadFile(file))))), "127.0.0.1:0", api.ForAnyone
-	c.Folder = must(c.OpenFolder())
-	if err := migrate.Folder(c.Folder, migrate.Start{}); err != nil {
-		t.Fatal(err)
-	}
+	c := node.Config{StateRoot: t.TempDir(), Listen: "127.0.0.1:0", For: api.ForAnyone}
+	c.Model = must(train.Load(bytes.NewReader(must(os.ReadFile(file)))))
 	c.DrainTimeout = time.Millisecond // no request is in flight when the test ends
 	n := must(node.Start(t.Context(), c))
 	t.Cleanup(func() { n.Close() })
@@ -433,20 +442,6 @@ func (r release) checkAnswer(t *testing.T, ana *api.Client) {
 	}) {
 		t.Errorf("got %+v\nwant %+v", got, want)
 	}
-}
-
-// awaitRight waits until a member is measured on all labelled rows of a node.
-func awaitRight(t *testing.T, n *api.Client, name string, right, labelled int) {
-	t.Helper()
-	var weights api.Weights
-	isRight := func(m api.MemberWeight) bool { return m.Name == name && m.Correct == right }
-	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
-		weights = must(n.Weights(t.Context()))
-		if weights.Labels == labelled && slices.ContainsFunc(weights.Members, isRight) {
-			return
-		}
-	}
-	t.Errorf("%s should be right on %d of %d labelled rows: %+v", name, right, labelled, weights)
 }
 
 func near(a, b float64) bool { return math.Abs(a-b) < 1e-9 }

@@ -277,7 +277,7 @@ func resumeStoredTest(t *simulation.T, release string) (teacher *person, lines [
 }
 
 func TestCompetitionOfEarlierReleaseResumes(t *testing.T) {
-	for _, release := range []string{"0.7.0", "0.8.0", "0.9.0", "0.10.0"} {
+	for _, release := range []string{"0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0"} {
 		simulation.RunCase(t, release, func(t *simulation.T) {
 			teacher, lines, scores := resumeStoredTest(t, release)
 			teacher.has(fmt.Sprint(teacher.try("--drop=")), "the column grower")

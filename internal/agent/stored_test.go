@@ -60,7 +60,7 @@ func (p *person) wantStoredShares(release string) {
 }
 
 func TestAStoredAdministratorKeepsHerDecisions(t *testing.T) {
-	for _, release := range []string{"0.9.0", "0.10.0"} {
+	for _, release := range []string{"0.9.0", "0.10.0", "0.11.0"} {
 		simulation.RunCase(t, release, func(t *simulation.T) {
 			dana, _ := resumeStored(t, release, "dana", "visits.csv")
 			for range 2 { // the second start reads what this release has written

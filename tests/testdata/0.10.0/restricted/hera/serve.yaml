@@ -1,0 +1,5 @@
+data: /tmp/apiary/hives.csv
+drop: keeper
+label: queen
+model: tree
+name: hera

@@ -1,0 +1,2 @@
+here: "true"
+model: knn

@@ -1,0 +1,10 @@
+data: visits.csv
+drop: frames
+here: "true"
+label: queen
+members-only: "true"
+model: linear
+name: dana
+person: keeper
+trust: eli
+weights: dana=1,eli=3

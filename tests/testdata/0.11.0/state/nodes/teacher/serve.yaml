@@ -1,0 +1,5 @@
+data: plants.csv
+drop: grower
+hand-out: "true"
+model: auto
+name: teacher

@@ -1,0 +1,5 @@
+data: /tmp/apiary/hives.csv
+drop: keeper,frames
+label: queen
+model: bayes
+name: val

@@ -1,0 +1,3 @@
+as: number
+data: /tmp/apiary/ana.xlsx
+model: tree

@@ -1,0 +1,4 @@
+as: number
+data: /tmp/apiary/ben.xlsx
+lend: "true"
+model: tree
