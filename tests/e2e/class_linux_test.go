@@ -4,8 +4,6 @@ package e2e
 
 import (
 	"fmt"
-	"math/rand/v2"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -57,24 +55,4 @@ func TestClass(t *testing.T) {
 	took := time.Since(start)
 	unit := fmt.Sprintf("times (%.1f s for %.1f s)", took.Seconds(), alone.Seconds())
 	goal.AtMost("30 students on the leaderboard / training their models", took.Seconds()/alone.Seconds(), unit, 2)
-}
-
-// loans writes a table with numbers and words, whose answer is not its last column.
-func loans(t *testing.T, rows int) string {
-	random := rand.New(rand.NewPCG(1, 2))
-	text := []byte("Age,Income,Debt,Years,Rate,Children,Status,Job,Home,Town\n")
-	for range rows {
-		income, debt, years, job := 1000+random.IntN(4000), random.IntN(20_000), random.IntN(30), random.IntN(5)
-		status := "good"
-		if float64(debt)/float64(income)-float64(years)/10+float64(job%2)+2*random.NormFloat64() > 4 {
-			status = "bad"
-		}
-		text = fmt.Appendf(text, "%d,%d,%d,%d,%.2f,%d,%s,job%d,%s,town%d\n", 20+years+random.IntN(20), income, debt, years,
-			2+8*random.Float64(), random.IntN(4), status, job, []string{"rent", "own"}[random.IntN(2)], random.IntN(12))
-	}
-	file := filepath.Join(t.TempDir(), "loans.csv")
-	if err := os.WriteFile(file, text, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return file
 }

@@ -86,16 +86,3 @@ func TestSavedPredictionsResumeAfterFullDisk(t *testing.T) {
 		os.Remove(save)
 	}
 }
-
-// parcels writes a table with labels like 007, which any model gets right. Tables of other sizes have other rows.
-func parcels(t *testing.T, rows int) string {
-	text := "weight,box,depot\n"
-	for i := range rows {
-		text += fmt.Sprintf("%d.%d1,%d kg,%s\n", 2+20*(i%3)+i%2, 10*rows+i, 5+20*(i%3), []string{"007", "010", "042"}[i%3])
-	}
-	file := filepath.Join(t.TempDir(), "parcels.csv")
-	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return file
-}
