@@ -286,7 +286,7 @@ func (c *Cluster) keepEntry(old identity.Token) {
 // askForResignation asks a peer whether the administrator has left, since this node's inviter may not have known that.
 func (c *Cluster) askForResignation(peer identity.ID) {
 	c.awaitSwitch()
-	if c.Admin().Former != "" && c.isConnected(peer) {
+	if c.Admin().Former != "" && c.sessions.IsConnected(peer) {
 		c.fetchRemovals(peer)
 	}
 }
@@ -302,7 +302,7 @@ func (c *Cluster) fetchRemovals(peer identity.ID) {
 // IsResignationLost reports whether this node is an administrator whose members would not hear that it leaves.
 func (c *Cluster) IsResignationLost() bool {
 	for peer := range c.sessions.Peers() {
-		if c.isConnected(peer) {
+		if c.sessions.IsConnected(peer) {
 			return false
 		}
 	}

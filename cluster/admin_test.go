@@ -1,6 +1,7 @@
 package cluster_test
 
 import (
+	"os"
 	"slices"
 	"testing"
 	"time"
@@ -78,6 +79,25 @@ func TestRemovalCannotClaimAdminRoleInTeamWithoutAdmin(t *testing.T) {
 			if admin := n.Admin(); admin.ID != "" || !slices.Equal(admin.Conflicts, []string{"eve"}) {
 				t.Errorf("%s has %+v", n.Self().Name, admin)
 			}
+		}
+	})
+}
+
+func TestStoredRemovalWithoutSignatureStillOpens(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		root := t.TempDir()
+		ana := start(t, root, "ana")
+		ana.stop(ana.Close)
+		const stored = `[{"id": "gone", "name": "cy", "by": "", "by_name": "", "time": "2026-12-01T10:00:00Z", "number": 1}]`
+		if err := os.WriteFile(ana.folder.Path("removals.json"), []byte(stored), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		ana = start(t, root, "ana")
+		ana.invite(start(t, root, "bo"))
+		ana.sees("bo")
+		ana.remove("bo")
+		if got := ana.Removals(); len(got) != 2 || got[0].Name != "cy" || got[1].Name != "bo" {
+			t.Errorf("got %+v", got)
 		}
 	})
 }

@@ -57,7 +57,7 @@ func (c *Cluster) onDigest(from identity.ID, digest []byte) {
 	c.fetching <- struct{}{} // one at a time, since most peers have the same news
 	defer func() { <-c.fetching }()
 	hasSameToken := strings.HasPrefix(string(digest), c.TeamTag().seal())
-	if hasSameToken && string(digest) != c.historyDigest() && c.isConnected(from) {
+	if hasSameToken && string(digest) != c.historyDigest() && c.sessions.IsConnected(from) {
 		c.fetchHistory(c.ctx, from)
 	}
 }

@@ -49,7 +49,7 @@ func (m membership) CannotRelay(from, to identity.ID) {
 // onIncompatible takes a relay's news, unless this node has met the member since.
 func (c *Cluster) onIncompatible(_ identity.ID, message []byte) {
 	var news incompatibility
-	if json.Unmarshal(message, &news) != nil || c.isConnected(news.ID) {
+	if json.Unmarshal(message, &news) != nil || c.sessions.IsConnected(news.ID) {
 		return
 	}
 	c.mu.Lock()

@@ -177,7 +177,7 @@ func (l teamList) isSameTeam(theirs teamList, peer identity.ID, number uint64) b
 // enterTeam updates the roster after this node has joined a peer with a new token. If that is another team, it forgets
 // all earlier teammates that are not connected with the new token.
 func (c *Cluster) enterTeam(peer identity.ID, theirs, before teamList, isSame bool) {
-	isConnected := func(other identity.ID) bool { return other == peer || c.isConnected(other) }
+	isConnected := func(other identity.ID) bool { return other == peer || c.sessions.IsConnected(other) }
 	leftBehind := slices.DeleteFunc(slices.Clone(before.Members), isConnected)
 	c.mu.Lock()
 	defer c.unlockAndSave()

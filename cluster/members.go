@@ -217,9 +217,6 @@ func (c *Cluster) IsKnownMember(id identity.ID) bool {
 	return k != nil && !k.lastSeen.IsZero() || slices.ContainsFunc(c.onDisk, func(k contact) bool { return k.ID == id })
 }
 
-// isConnected reports whether there is an open session with a node. Manager.Peers may still list a dropped one.
-func (c *Cluster) isConnected(id identity.ID) bool { return c.sessions.Program(id) != "" }
-
 // Name returns the name of a member, or "" if it is not known.
 func (c *Cluster) Name(id identity.ID) string {
 	c.mu.Lock()

@@ -78,7 +78,7 @@ var errNoSession = errors.New("no session with that member")
 
 // Ask fails if there is no session, so that an announcement cannot make this node dial.
 func (n recordsNetwork) Ask(ctx context.Context, peer identity.ID, topic string, body []byte) ([]byte, error) {
-	if !n.cluster.isConnected(peer) {
+	if !n.IsConnected(peer) {
 		return nil, errNoSession
 	}
 	return n.Manager.Ask(ctx, peer, topic, body)

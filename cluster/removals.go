@@ -102,7 +102,7 @@ func (c *Cluster) refuse(from identity.ID, removals ...storedRemoval) {
 		k.isApart = true
 	}
 	c.unlockAndNotify()
-	if c.isConnected(from) {
+	if c.sessions.IsConnected(from) {
 		time.AfterFunc(c.config.Pace/5, func() { c.sessions.Drop(from) }) // after the reply
 	}
 }
@@ -171,7 +171,7 @@ func (c *Cluster) applyRemovals(theirs teamList) {
 			proven = append(proven, c.storedRemovalOf(s, author, signed))
 		}
 	}
-	removed := slices.DeleteFunc(slices.Clone(theirs.Removed), c.isConnected)
+	removed := slices.DeleteFunc(slices.Clone(theirs.Removed), c.sessions.IsConnected)
 	c.mu.Lock()
 	defer c.unlockAndSave()
 	admin := cmp.Or(c.adminID(), c.formerAdmin())
@@ -191,7 +191,7 @@ func (c *Cluster) applyRemovals(theirs teamList) {
 
 // tellRemoved lets a member know who removes it. It waits only briefly, since that member is not locked out yet.
 func (c *Cluster) tellRemoved(ctx context.Context, id identity.ID) {
-	if !c.isConnected(id) {
+	if !c.sessions.IsConnected(id) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, c.config.Pace/5)
@@ -226,7 +226,7 @@ func (c *Cluster) RemovedBy() string {
 	head := c.history.Chain.Head()
 	c.mu.Unlock()
 	for _, r := range removals {
-		if c.isOwnRemoval(r) && !c.isConnected(r.By) {
+		if c.isOwnRemoval(r) && !c.sessions.IsConnected(r.By) {
 			return r.ByName
 		}
 	}

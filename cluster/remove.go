@@ -132,7 +132,7 @@ func (c *Cluster) Retire(ctx context.Context, nameOrID string) (retired Member, 
 		const text = "nobody waits for %s, since its lent model votes. To drop that too, remove it without --keep-token"
 		return retired, nil, fmt.Errorf(text, retired.Name)
 	}
-	if c.isConnected(retired.ID) {
+	if c.sessions.IsConnected(retired.ID) {
 		return retired, nil, fmt.Errorf("%s is online, and would rejoin at once. Stop it first", retired.Name)
 	}
 	c.Forget(retired.ID)

@@ -162,6 +162,26 @@ func TestTeamUpgradesOneByOne(t *testing.T) {
 	}
 }
 
+func TestRemovalSignedByThePreviousReleaseCountsAfterTheUpgrade(t *testing.T) {
+	t.Parallel()
+	ana := newMachine(t).servePrevious("ana")
+	bo := newMachine(t).servePrevious("bo", "--join", ana.invite)
+	cy := newMachine(t).servePrevious("cy", "--join", ana.invite)
+	awaitOnline(t, 3, ana, bo, cy)
+	bo.stop(syscall.SIGINT)
+	awaitOnline(t, 2, ana)
+	ana.removeKeeping(t, "cy")
+	ana.upgrade()
+	bo.upgrade()
+	waitFor(t, "bo has caught up", func() bool { return strings.Contains(bo.cli("members"), "ana removed cy") })
+	cy.upgrade()
+	waitFor(t, "cy knows that it is out", func() bool {
+		team, _ := cy.Members(t.Context())
+		return team.LinkOutdated
+	})
+	awaitOnline(t, 2, ana, bo)
+}
+
 func TestPreviousReleaseIsRefused(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]func(*testing.T){

@@ -60,10 +60,8 @@ func MemberNotes(team api.Members) note.List {
 			notes = append(notes, note.Warning("%s sends its input rows to %s", m.Name, m.Asks))
 		}
 		for _, n := range m.NoteList() {
-			if !slices.ContainsFunc(team.Differences, func(d api.Difference) bool { return d.Text == n.Text }) {
-				n.Text = m.Name + ": " + n.Text
-				notes = append(notes, n)
-			}
+			n.Text = m.Name + ": " + n.Text
+			notes = append(notes, n)
 		}
 	}
 	return notes
