@@ -3,7 +3,8 @@
 package e2e
 
 import (
-	"strings"
+	"fmt"
+	"math/rand/v2"
 	"syscall"
 	"testing"
 
@@ -22,7 +23,12 @@ func TestLentModels(t *testing.T) {
 		return err == nil && c.Counted == 2
 	})
 
-	table := api.Table{CSV: "sepal_length,sepal_width,petal_length,petal_width\n" + strings.Repeat("5.1,3.5,1.4,0.2\n", 20_000)}
+	random := rand.New(rand.NewPCG(1, 2)) // equal rows would be compressed to almost nothing
+	rows := []byte("sepal_length,sepal_width,petal_length,petal_width\n")
+	for range 20_000 {
+		rows = fmt.Appendf(rows, "%v,%v,%v,%v\n", 5+random.Float64(), 3+random.Float64(), 1+random.Float64(), random.Float64())
+	}
+	table := api.Table{CSV: string(rows)}
 	leaves := func(here bool) int {
 		before := svm.machine.received() + tree.machine.received()
 		table.Here = here
