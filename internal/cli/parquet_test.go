@@ -77,20 +77,23 @@ func TestParquetOutputResumes(t *testing.T) {
 	}
 }
 
-func TestResumeOfRelease090OutputForPartitionedParquet(t *testing.T) {
+func TestResumeRefusesOutputThatItCannotVerify(t *testing.T) {
 	const header, votes = "x,probability_no,probability_yes,prediction,agreement,ana\n", ",0.25,0.75,yes,1,yes\n"
-	const whole = header + "0.5" + votes + "1.5" + votes
-	caucus := playNode(t, sayYes)
-	putParts(t, 0, 1)
-
-	putFile(t, "csv.parquet", header+"0.5"+votes)
-	caucus(0, "consensus parts --save csv.parquet --resume")
-	wantFile(t, "csv.parquet", whole)
-
-	putFile(t, "out.csv", header+"1.5"+votes)
-	caucus(0, "consensus parts --save out.csv --resume")
-	wantFile(t, "out.csv", whole)
-	wantFile(t, "out.csv.old", header+"1.5"+votes)
+	for name, c := range map[string]struct{ file, saved, cause string }{
+		"CSV under the name of Parquet": {"out.parquet", header + "0.5" + votes, "it is no Parquet file"},
+		"parts in another order":        {"out.csv", header + "1.5" + votes, "the rows of parts differ from those in out.csv, at line 2"},
+		"other columns":                 {"out.csv", "index," + header, "out.csv was not made from parts"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			caucus := playNode(t, sayYes)
+			putParts(t, 0, 1)
+			putFile(t, c.file, c.saved)
+			if out := caucus(1, "consensus parts --resume --save "+c.file); !strings.Contains(out, c.cause) {
+				t.Error(out)
+			}
+			wantFile(t, c.file, c.saved)
+		})
+	}
 }
 
 func TestASubmissionWithoutIDsResumesOnlyInAKnownOrder(t *testing.T) {

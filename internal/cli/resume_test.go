@@ -2,14 +2,12 @@ package cli
 
 import (
 	"os"
-	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
 
 	"github.com/xuri/excelize/v2"
 
-	"caucus/cluster/state"
 	"caucus/node/api"
 )
 
@@ -79,31 +77,6 @@ func TestResumeKeepsAFinishedSubmission(t *testing.T) {
 	defer book.Close()
 	if got := must(book.GetCellValue("Sheet1", "B3")); got != "no" {
 		t.Errorf("the edited cell is %q", got)
-	}
-}
-
-// pandas wrote the inputs, and release 0.7.0 the predictions, of which the first rows are kept.
-func TestResumeRecomputesWhat070ReadFromParquet(t *testing.T) {
-	dir := must(filepath.Abs("testdata/resume-0.7.0"))
-	for _, name := range []string{"zone", "index"} {
-		t.Run(name, func(t *testing.T) {
-			caucus := playNode(t, sayYes)
-			old := string(must(os.ReadFile(filepath.Join(dir, name+".csv"))))
-			putFile(t, "new.parquet", string(must(os.ReadFile(filepath.Join(dir, name+".parquet")))))
-			putFile(t, "out.csv", strings.Replace(old, "\n", "\n9", 1))
-			caucus(1, "consensus new.parquet --save out.csv --resume")
-			if state.Exists("out.csv.old") {
-				t.Error("the predictions for other rows were set aside")
-			}
-			putFile(t, "out.csv", old)
-			out := caucus(0, "consensus new.parquet --save out.csv --resume")
-			if !strings.Contains(out, "before 0.8.0") {
-				t.Errorf("there is no note: %s", out)
-			}
-			caucus(0, "consensus new.parquet --save fresh.csv")
-			wantFile(t, "out.csv", string(must(os.ReadFile("fresh.csv"))))
-			wantFile(t, "out.csv.old", old)
-		})
 	}
 }
 

@@ -106,17 +106,6 @@ func (t *Reader) isTimestamp(column int) bool {
 	return ok && rows.columns[column].IsTimestamp
 }
 
-// NextInUTC is like Next, but has Parquet timestamps in UTC and whole seconds, as releases before 0.8.0 read them.
-func (t *Reader) NextInUTC() ([]string, error) {
-	cells, err := t.Next()
-	for i, cell := range cells {
-		if t.isTimestamp(i) {
-			cells[i] = t.Normalize(i, cell)
-		}
-	}
-	return cells, err
-}
-
 // Normalize returns a cell of the given column in the spelling that row hashes are made from: without spaces around it, and
 // a Parquet timestamp in UTC.
 func (t *Reader) Normalize(column int, cell string) string {

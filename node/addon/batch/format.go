@@ -26,8 +26,6 @@ func (f File) chooseFormat() format {
 	switch extension := strings.ToLower(filepath.Ext(f.Save)); {
 	case extension == ".xlsx":
 		return workbookFormat
-	case extension == ".parquet" && f.Resume && isLegacyCSV(f.Save):
-		f.Say("Note: %s was begun as a CSV file, and stays one. To get Parquet, choose another name.", f.Save)
 	case extension == ".parquet":
 		return parquetFormat
 	case slices.Contains([]string{".xls", ".ods", ".json", ".gz", ".zip"}, extension):

@@ -158,7 +158,7 @@ func (j *job) scanInput() error {
 // parts returns the input's Parquet parts, or nil if it is no such folder.
 func (f File) parts() []string { return tablefile.Layout{Partitioned: true}.Parts(f.Data) }
 
-// noteSpoiledFolder warns if the output has changed the table in the input's folder. Earlier releases allow saving there.
+// noteSpoiledFolder warns if the output has changed the table in the input's folder.
 func (f File) noteSpoiledFolder(partsBefore []string) {
 	folder, _ := filepath.Abs(f.Data) // fails only without a working directory
 	saved, _ := filepath.Abs(f.Save)

@@ -58,8 +58,8 @@ func contests(answers []string, try func(columns []madeUpColumn, answer int)) {
 	}
 }
 
-// answerIn050 returns the column into which 0.5.0 wrote the prediction, or -1 if it wanted several.
-func answerIn050(columns []madeUpColumn) int {
+// obviousAnswer returns the one column that the file lacks, or else the last. It returns -1 if the file lacks several.
+func obviousAnswer(columns []madeUpColumn) int {
 	found := len(columns) - 1
 	lacked := 0
 	for i, c := range columns {
@@ -104,14 +104,14 @@ func isAmbiguous(s *sample, answer int) bool {
 	return target >= 0 && s.isBlank(target) && s.isBlank(answer) || s.names[answer] == "class_id" && s.labels == nil
 }
 
-func TestSamplePredictionColumnMatchesRelease050(t *testing.T) {
+func TestSamplePredictionColumnIsTheObviousOne(t *testing.T) {
 	for _, c := range []struct{ labels, answers []string }{
 		{nil, strings.Fields("70 85 60 75 90 65")},
 		{[]string{"away", "home"}, strings.Fields("home away away home away home")},
 		{[]string{"0", "1", "2"}, strings.Fields("0 1 2 1 0 2")},
 	} {
 		contests(c.answers, func(columns []madeUpColumn, answer int) {
-			if answerIn050(columns) != answer {
+			if obviousAnswer(columns) != answer {
 				return
 			}
 			s := madeUpSample(columns, 6, c.labels)

@@ -1,7 +1,6 @@
 package batch
 
 import (
-	"bufio"
 	"context"
 	"fmt"
 	"hash/crc32"
@@ -22,19 +21,6 @@ import (
 // A Parquet file is unreadable until it is complete. So, as for a workbook, the predictions are appended to a CSV file
 // that --resume can continue, and converted at the end. If the input is Parquet too, its values are copied from there,
 // and the CSV file is compact: it has a checksum in place of each row's input cells.
-
-// isLegacyCSV reports whether a file has other content than Parquet. Releases up to 0.9.0 wrote CSV under any name.
-func isLegacyCSV(path string) bool {
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || info.Size() == 0 {
-		return false
-	}
-	file, err := os.Open(path)
-	if err != nil {
-		return false
-	}
-	defer file.Close()
-	return !tablefile.BeginsParquet(bufio.NewReader(file))
-}
 
 func (j *job) isCompact() bool {
 	return j.format == parquetFormat && j.in.IsParquet() && j.sample == nil
@@ -198,6 +184,9 @@ func (j *job) resumeFinished() error {
 	saved, err := tablefile.Open(file, tablefile.Layout{Streamed: true})
 	if err != nil {
 		return fmt.Errorf("%s: %w", j.Save, err)
+	}
+	if !saved.IsParquet() {
+		return fmt.Errorf("cannot resume %s: it is no Parquet file. If it is CSV, rename it to end in .csv, and resume that", j.Save)
 	}
 	copied, ok := j.copiedInParquet(saved.Header())
 	for rows := 0; ok; rows++ {

@@ -45,17 +45,12 @@ func (j *job) prepareOutput() error {
 	if j.Check && isJournal(j.journalPath()) { // there is no journal if the previous run lacked --check
 		j.journal, _ = openJournal(j.journalPath(), 0)
 	}
-	at, err := j.skipFinished(j.nextCopied)
-	if _, isMismatch := errors.AsType[mismatchError](err); isMismatch {
-		if difference := j.legacyDifference(); difference != "" {
-			return j.restartOutput(difference)
-		}
-	}
+	at, err := j.skipFinished()
 	if err != nil {
 		return err
 	}
 	if j.summary.resumed > 0 && j.hidesOrder() && !j.hasOrderMarker() {
-		return j.restartOutput("without an id, so nothing shows whether part 2 or part 10 came first")
+		return j.restartOutput()
 	}
 	if j.journal == nil {
 		j.removeJournal() // this run keeps no journal, so one from an earlier run would miss this run's uncertain rows
@@ -83,8 +78,8 @@ func (j *job) nextCopied() (cells []string, err error) {
 	return []string{checksum(j.skipped)}, err
 }
 
-// skipFinished calls nextInput for each complete row that the output already has, and returns where it continues.
-func (j *job) skipFinished(nextInput func() ([]string, error)) (at resumePoint, err error) {
+// skipFinished skips an input row for each complete row that the output already has, and returns where it continues.
+func (j *job) skipFinished() (at resumePoint, err error) {
 	path := j.csvPath()
 	file, err := os.Open(path)
 	if err != nil {
@@ -98,7 +93,7 @@ func (j *job) skipFinished(nextInput func() ([]string, error)) (at resumePoint, 
 	header, _ := answered.Read() // restoreHeader rejects an unreadable header
 	copied, ok := j.restoreHeader(header)
 	if !ok {
-		return at, mismatchError{fmt.Errorf(notMadeFrom, path, j.Data)}
+		return at, fmt.Errorf(notMadeFrom, path, j.Data)
 	}
 	size, hasLineBreak, err := endOf(file)
 	if !hasLineBreak && strings.Contains(strings.Join(j.summary.members, ""), "\r") { // all rows were read as the header
@@ -122,8 +117,8 @@ func (j *job) skipFinished(nextInput func() ([]string, error)) (at resumePoint, 
 		case err != nil:
 			return at, fmt.Errorf("cannot resume %s: %w. Correct that line, or choose another name", path, err)
 		}
-		input, ok := skipInput(nextInput, cells, copied)
-		if !ok {
+		input, err := j.nextCopied()
+		if err != nil || !isCopy(cells, input, copied) {
 			line, _ := answered.FieldPos(0)
 			return at, j.otherRowsError(line)
 		}
@@ -141,7 +136,7 @@ func (j *job) otherRowsError(line int) error {
 		detail = fmt.Sprintf("row %d: restore the input", line-1)
 	}
 	const text = "the rows of %s differ from those in %s, at %s, or save under another name to predict all rows again"
-	return mismatchError{fmt.Errorf(text, j.Data, j.csvPath(), detail)}
+	return fmt.Errorf(text, j.Data, j.csvPath(), detail)
 }
 
 // endOf returns the size of a file that is not empty, and whether it ends with a line break.
@@ -153,15 +148,6 @@ func endOf(file *os.File) (size int64, hasLineBreak bool, err error) {
 	var last [1]byte
 	_, err = file.ReadAt(last[:], info.Size()-1)
 	return info.Size(), last[0] == '\n', err
-}
-
-// skipInput returns the next input row, and reports whether an output row is a copy of it.
-func skipInput(next func() ([]string, error), answered []string, copied []int) ([]string, bool) {
-	asked, err := next()
-	for err == nil && strings.Join(asked, "") == "" && !isCopy(answered, asked, copied) { // 0.7.0 skipped empty rows
-		asked, err = next()
-	}
-	return asked, err == nil && isCopy(answered, asked, copied)
 }
 
 // finishWithoutReply ends a run that had no row to predict, as when the earlier run had finished.
