@@ -216,7 +216,7 @@ func (h *Host) changeContest(old hiddentest.State, testSettings hiddentest.Setti
 
 // isAgreed reports whether the value of --yes confirms the question.
 func isAgreed(q *hiddentest.ConfirmationError, yes string) bool {
-	return q.Accepts(yes) || yes == settings.YesToAll
+	return yes == q.Code || yes == settings.YesToAll
 }
 
 // openTest returns the prepared test of a node, or nil if it has none.

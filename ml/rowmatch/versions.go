@@ -299,11 +299,11 @@ func (m *Matching) Missing() (rows []int) {
 //
 // With an id column, a new row may be an edit of an old row that has the same id. If the column's name does not match idName,
 // it may also be an edit of an old row from which it differs in at most one feature. Without an id column, every unpaired
-// row counts as soon as an old row has vanished in this version (or in any version, if evenIfLongGone is set).
-func (m *Matching) MayBeEdited(answer string, idName *regexp.Regexp, filter func(oldRow int) bool, evenIfLongGone bool) []bool {
+// row counts as soon as an old row has vanished in this version.
+func (m *Matching) MayBeEdited(answer string, idName *regexp.Regexp, filter func(oldRow int) bool) []bool {
 	const maxComparisons = 1e8 // about a second
 	missing := slices.DeleteFunc(m.Missing(), func(i int) bool { return !filter(i) })
-	hasGone := slices.ContainsFunc(missing, func(i int) bool { return evenIfLongGone || !m.old.IsDeleted(i) })
+	hasGone := slices.ContainsFunc(missing, func(i int) bool { return !m.old.IsDeleted(i) })
 	isUnknown := m.id == nil && hasGone || float64(len(missing))*float64(Count(m.From)[-1]) > maxComparisons
 	isNamedID := m.id != nil && idName.MatchString(m.id.name)
 	features, result := m.features(answer), make([]bool, len(m.From))

@@ -49,7 +49,6 @@ func (c *change) listRows() {
 	c.Impact.HiddenRows, c.Impact.TestRows, c.Impact.UnsureRows = leaving[wasHidden], leaving[wasInTest], leaving[mayBeEdited]
 	if c.Impact.HiddenRows+c.Impact.TestRows+c.Impact.UnsureRows > 0 {
 		c.Impact.content = c.Source.content
-		c.Impact.unsureRows080 = c.unsureRows080()
 	}
 }
 
@@ -70,7 +69,6 @@ func (c *change) listColumns() {
 			c.Impact.UnsureColumns = append(c.Impact.UnsureColumns, name)
 		} else if ml.FindName(c.old.Dropped, name) >= 0 {
 			c.Impact.Columns = append(c.Impact.Columns, name)
-			c.Impact.unasked090 = append(c.Impact.unasked090, name)
 			c.Impact.table = c.Source.content
 		}
 	}

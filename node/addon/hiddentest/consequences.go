@@ -5,7 +5,7 @@ import "fmt"
 // A consequence is one sentence of a ConfirmationError, as two formats that take the same values.
 type consequence struct {
 	shown string
-	// hashed goes into the code for --yes. It is the wording of 0.7.0, and must never change: scripts contain those codes.
+	// hashed goes into the code for --yes. It must never change: scripts contain those codes.
 	hashed string
 }
 

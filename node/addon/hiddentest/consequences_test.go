@@ -6,7 +6,7 @@ import (
 	"caucus/node/addon/hiddentest"
 )
 
-// A script that was written for 0.7.0 has these codes behind --yes.
+// Scripts have these codes behind --yes.
 func TestConfirmationCodesOutliveTheirWording(t *testing.T) {
 	for want, news := range map[string]hiddentest.Impact{
 		"bdf960": {Columns: []string{"Phone"}},

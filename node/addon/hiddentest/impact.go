@@ -41,9 +41,6 @@ type Impact struct {
 	tests   int    // number of tests so far, so that each new competition needs a different confirmation code
 	content string // fingerprint of the file if private rows would be sent, so that editing the file voids a confirmation
 	table   string // the same fingerprint if the owner has released another table's column of the same name
-
-	unsureRows080 int      // see Impact.code080
-	unasked090    []string // those of Columns that releases up to 0.9.0 did not ask about
 }
 
 // A ConfirmationError is the error returned for a change that the test's owner must confirm first.
@@ -51,13 +48,7 @@ type ConfirmationError struct {
 	Text string
 	Code string // the value for --yes that confirms exactly this question
 
-	advice       string   // how to avoid the question; may be empty
-	earlierCodes []string // see Impact.earlierCodes
-}
-
-// Accepts reports whether code confirms q.
-func (q *ConfirmationError) Accepts(code string) bool {
-	return code != "" && (code == q.Code || slices.Contains(q.earlierCodes, code))
+	advice string // how to avoid the question; may be empty
 }
 
 func (q *ConfirmationError) Error() string {
@@ -70,7 +61,7 @@ func (n Impact) Confirmation() *ConfirmationError {
 	if w.shown == nil {
 		return nil
 	}
-	q := &ConfirmationError{Text: strings.Join(w.shown, " "), Code: n.code(), earlierCodes: n.earlierCodes()}
+	q := &ConfirmationError{Text: strings.Join(w.shown, " "), Code: n.code()}
 	if columns := slices.Concat(n.Columns, n.UnsureColumns, n.Answers); len(columns) > 0 {
 		q.advice = fmt.Sprintf("To keep that here, add --drop %q. ", "+"+shell.Columns(columns))
 	}
