@@ -68,6 +68,7 @@ func (a *aggregation) voteOnFile(ctx context.Context, p *aggregate.Poll) error {
 		return printJSON(out)
 	}
 	if out.Scores != nil {
+		report.AddCells(out.Scores)
 		showEvaluation(*out.Scores, report.Columns{}, "")
 	}
 	return nil

@@ -16,7 +16,7 @@ const (
 	barWidth           = 16 // of the largest contribution
 )
 
-// showWhy prints the result of --why. Nodes before 0.10.0 send no Shapley values, so it has only their sentence.
+// showWhy prints the result of --why.
 func showWhy(c api.Consensus) {
 	if c.Because != "" {
 		say("\n%s", c.Because)

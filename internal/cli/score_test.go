@@ -19,6 +19,7 @@ import (
 	"caucus/cluster/state"
 	"caucus/ml/dataset"
 	"caucus/node/api"
+	"caucus/node/scoring/report"
 )
 
 // playNode answers with what the test says. It returns a function that runs a command against it in an empty folder,
@@ -82,19 +83,16 @@ func sayYes(q api.Table) any {
 
 func TestCheckFlagSavesLowConfidenceRows(t *testing.T) {
 	const header, all, four, three = "x,prediction,agreement,a,b,c,d,e\n", "1,y,0.98,y,y,y,y,n\n", "2,y,0.8,y,y,y,y,n\n", "3,y,0.6,y,y,y,n,n\n"
-	for want, doubts := range map[string][]api.Doubt{
-		three + four: nil, // an older node
-		four + all:   {{Row: 0, Sure: 0.9}, {Row: 1, Sure: 0.5}},
-	} {
-		caucus := playNode(t, func(api.Table) any {
-			return api.ScoredTable{Header: header, Rows: all + four + three, Members: strings.Split("abcde", ""), Doubts: doubts, Differ: 2}
-		})
-		putFile(t, "new.csv", "x\n1\n2\n3\n")
-		if out := caucus(0, "consensus new.csv --save out.csv --check"); !strings.Contains(out, "1 confident, 2 with low confidence") || !strings.Contains(out, "Hint: the self weight changes 2 of these 3 predictions") {
-			t.Error(out)
-		}
-		wantFile(t, "out-to-check.csv", header+want)
+	doubts := []api.Doubt{{Row: 0, Sure: 0.9}, {Row: 1, Sure: 0.5}}
+	caucus := playNode(t, func(api.Table) any {
+		return api.ScoredTable{Header: header, Rows: all + four + three, Members: strings.Split("abcde", ""), Doubts: doubts, Differ: 2}
+	})
+	putFile(t, "new.csv", "x\n1\n2\n3\n")
+	out := caucus(0, "consensus new.csv --save out.csv --check")
+	if !strings.Contains(out, "1 confident, 2 with low confidence") || !strings.Contains(out, "Hint: the self weight changes 2 of these 3 predictions") {
+		t.Error(out)
 	}
+	wantFile(t, "out-to-check.csv", header+four+all)
 }
 
 func TestMembersThatMissAsManyRowsShareALine(t *testing.T) {
@@ -270,6 +268,11 @@ func TestCellsOfAWorkbook(t *testing.T) {
 
 func TestPersonalisedAndGeneralPredictionsAreShown(t *testing.T) {
 	anyone, votes := &api.Anyone{Text: "For anyone's, 0."}, []api.Vote{{Name: "bo", Outcome: api.OK, Label: "1", Weight: 0.9}}
+	evaluation := api.Evaluation{
+		Joint:  api.Score{Name: "together", Counted: 2, Accuracy: 1, Low: 0.34, High: 1},
+		Anyone: &api.Score{Counted: 2, Accuracy: 0.5, Low: 0.09, High: 0.91},
+	}
+	report.AddCells(&evaluation)
 	for _, c := range []struct {
 		command, want string
 		reply         any
@@ -278,9 +281,7 @@ func TestPersonalisedAndGeneralPredictionsAreShown(t *testing.T) {
 		{"consensus 1", "1 For anyone's, 0. NAME PREDICTION WEIGHT bo 1 90% ensemble 1", api.Consensus{Prediction: new(1.0), Label: "1", Counted: 2, SelfWeight: 0.8, Anyone: anyone, Votes: votes}},
 		{"consensus 1", "1 The members' predictions are close.", api.Consensus{Prediction: new(1.0), Label: "1", Counted: 2, Close: true}},
 		{"weights", "Much. No labels.", api.Weights{Reason: "No labels.", Worth: api.Worth{Text: "Much."}}},
-		{"evaluate new.csv", "NAME ACCURACY 95% CI ensemble 100% 34 to 100% ensemble (for anyone) 50% 9 to 91%", api.Evaluation{
-			Joint: api.Score{Name: "together", Counted: 2, Accuracy: 1, Low: 0.34, High: 1}, Anyone: &api.Score{Counted: 2, Accuracy: 0.5, Low: 0.09, High: 0.91},
-		}},
+		{"evaluate new.csv", "NAME ACCURACY 95% CI ensemble 100% 34 to 100% ensemble (for anyone) 50% 9 to 91%", evaluation},
 	} {
 		caucus := playNode(t, func(api.Table) any { return c.reply })
 		putFile(t, "new.csv", "x,y\n1,2\n")

@@ -61,7 +61,7 @@ func (r *weightsReport) request(ctx context.Context, c *api.Client) (api.Weights
 		return w, err
 	}
 	if !r.isJSON && w.Worth.State != api.Measuring {
-		r.board, _ = c.Scoreboard(ctx, api.Options{}) // old nodes and nodes without rows have no leaderboard
+		r.board, _ = c.Scoreboard(ctx, api.Options{}) // a node without rows has no leaderboard
 	}
 	return w, nil
 }
@@ -133,7 +133,7 @@ func showWeights(w api.Weights, votes []api.Vote) {
 			row = append(row, labelledScore(m))
 		}
 		if votes == nil {
-			row = append(row, percent(meanWeight(w, m)))
+			row = append(row, percent(m.Counts))
 		} else {
 			row = append(row, weightAndSimilarity(m, votes)...)
 		}
@@ -153,15 +153,6 @@ func weightAndSimilarity(m api.MemberWeight, votes []api.Vote) []string {
 		cells[1] = percent(votes[i].Knows)
 	}
 	return cells
-}
-
-// meanWeight returns a member's mean share of a prediction. Without rows, earlier releases send only its learned
-// weight.
-func meanWeight(w api.Weights, m api.MemberWeight) float64 {
-	if slices.ContainsFunc(w.Members, func(other api.MemberWeight) bool { return other.Counts > 0 }) {
-		return m.Counts
-	}
-	return m.Weight
 }
 
 // labelledScore describes how a member did on the labelled rows.
@@ -194,10 +185,10 @@ func showWeightChanges(before, after api.Weights) {
 	rows := [][]string{{"NAME", "LABELLED ROWS", "WEIGHT"}}
 	for _, m := range after.Members {
 		score := labelledScore(m)
-		weight := percent(meanWeight(after, m))
+		weight := percent(m.Counts)
 		if i := slices.IndexFunc(before.Members, func(old api.MemberWeight) bool { return old.Node == m.Node }); i >= 0 {
 			old := before.Members[i]
-			if earlier := percent(meanWeight(before, old)); earlier != weight {
+			if earlier := percent(old.Counts); earlier != weight {
 				weight += ", was " + earlier
 			}
 			if more := errorCount(m) - errorCount(old); more > 0 && before.Labels > 0 && m.Error == 0 {

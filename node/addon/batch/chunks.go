@@ -28,7 +28,7 @@ const (
 type chunker struct {
 	in       *tablefile.Reader
 	isImages bool
-	sendsRaw bool  // the node takes the raw values of Parquet
+	sendsRaw bool  // the predictor takes the raw values of Parquet, unlike apps and image models
 	rows     int   // of the next chunk
 	ahead    chunk // begins the next chunk
 }

@@ -85,9 +85,6 @@ func (j *job) writeReply(result reply) (err error) {
 	if err != nil {
 		return err
 	}
-	if result.Doubts == nil { // an older node does not report uncertain rows, so there are none to log
-		j.removeJournal()
-	}
 	if j.journal != nil { // log the uncertain rows before writing the output, so that --resume misses none after a crash
 		if err := j.journal.add(j.summary.rows, result.Doubts); err != nil {
 			return err
@@ -137,16 +134,12 @@ func (j *job) formatRows(raw []ml.Row, rows [][]string, needsHeader bool) string
 	return text.String()
 }
 
-// setColumns takes the output's columns from the first reply, and checks that the node supports the requested options.
+// setColumns takes the output's columns from the first reply, and checks that the task suits the requested options.
 func (j *job) setColumns(result api.ScoredTable, header []string) error {
 	j.summary.members, j.labels, j.header = result.Members, result.Labels, header
 	switch {
 	case result.Number && j.Probabilities && j.sample == nil:
 		return errors.New("regression has no class probabilities: leave out --probabilities")
-	case j.Probabilities && j.labels == nil && !result.Number:
-		return errors.New("this node is too old for --probabilities and --like: update Caucus there")
-	case j.Sure && result.Sure == "":
-		return errors.New("this node is too old for --sure: update Caucus there")
 	case j.sample != nil:
 		return j.sample.makePlan(header[:len(j.in.Header())], j.labels)
 	}

@@ -67,8 +67,8 @@ func (s *summary) add(cells []string, d *api.Doubt) {
 }
 
 // guessDoubt judges from its cells alone whether an output row is uncertain, and returns nil if it is not. That is needed for
-// a resumed run without a journal, and for an older node that does not report uncertain rows. A label is certain if most
-// members voted, the votes against it weigh less than half an average vote, and the confidence column, if any, is high.
+// a resumed run without a journal. A label is certain if most members voted, the votes against it weigh less than half an
+// average vote, and the confidence column, if any, is high.
 func (s *summary) guessDoubt(cells []string) *api.Doubt {
 	votes := cells[len(cells)-len(s.members):]
 	voted := len(slices.DeleteFunc(slices.Clone(votes), func(vote string) bool { return vote == "" }))
@@ -189,11 +189,7 @@ func (s *summary) addReply(reply api.ScoredTable, rows [][]string) {
 		doubts[d.Row] = &d
 	}
 	for i, cells := range rows {
-		if reply.Doubts == nil {
-			s.add(cells, s.guessDoubt(cells))
-		} else {
-			s.add(cells, doubts[i])
-		}
+		s.add(cells, doubts[i])
 	}
 	s.differ, s.asked = s.differ+reply.Differ, s.asked+len(rows)
 	for _, v := range reply.Votes {

@@ -38,7 +38,6 @@ var columnLabels = map[string]string{
 }
 
 // AddCells builds the leaderboard's table from the figures in e, and stores it in e.Cells.
-// The evaluation may come from an earlier release and lack some figures.
 func AddCells(e *api.Evaluation) { addCells(e, 0) }
 
 // addCells is AddCells, but withholds the accuracy of each line that has fewer than minErrors wrong predictions.
@@ -60,7 +59,8 @@ func addCells(e *api.Evaluation, minErrors int) {
 		if s.CountsAnyone != nil {
 			text[weightAnyone] = fmt.Sprintf("%.0f%%", 100**s.CountsAnyone)
 		}
-		cells.Lines = append(cells.Lines, api.CellLine{Kind: kind, Name: name, Model: s.Model, Text: text, Optional: optional})
+		line := api.CellLine{Kind: kind, Name: name, Label: lineLabel(kind, name), Model: s.Model, Text: text, Optional: optional}
+		cells.Lines = append(cells.Lines, line)
 		scores = append(scores, s)
 	}
 	if e.HasTeam() {
@@ -86,21 +86,10 @@ func addCells(e *api.Evaluation, minErrors int) {
 		cells.Lines[i].Bar = bar(s, scores)
 	}
 	cells.Columns = columns(*e, scores)
-	e.Cells = withLabels(cells)
-}
-
-// withLabels returns a copy of cells in which every column and line has a label. Nodes before 0.8.0 send none.
-func withLabels(cells *api.Cells) *api.Cells {
-	labelled := new(*cells)
-	labelled.Columns = slices.Clone(cells.Columns)
-	labelled.Lines = slices.Clone(cells.Lines)
-	for i, c := range labelled.Columns {
-		labelled.Columns[i].Label = cmp.Or(c.Label, columnLabels[c.Title], c.Title)
+	for i, c := range cells.Columns {
+		cells.Columns[i].Label = cmp.Or(columnLabels[c.Title], c.Title)
 	}
-	for i, line := range labelled.Lines {
-		labelled.Lines[i].Label = cmp.Or(line.Label, lineLabel(line.Kind, line.Name))
-	}
-	return labelled
+	e.Cells = cells
 }
 
 // lineLabel returns the name to display for a line of the given kind, such as api.LineJoint.

@@ -37,12 +37,8 @@ type Line struct {
 	Cells []string
 }
 
-// New builds the leaderboard of an evaluation, with the default columns plus the optional ones set in wanted.
+// New builds the leaderboard from e.Cells (see AddCells), with the default columns plus the optional ones set in wanted.
 func New(e api.Evaluation, wanted Columns) Leaderboard {
-	if e.Cells == nil { // nodes before 0.7.0 send no cells
-		AddCells(&e)
-	}
-	e.Cells = withLabels(e.Cells)
 	b := Leaderboard{Remarks: e.Cells.Remarks, Missing: missing(e.Joint, wanted), Gains: e.Cells.Gains}
 	for _, line := range e.Cells.Lines {
 		if !line.Optional {
@@ -71,8 +67,6 @@ func missing(joint api.Score, wanted Columns) []string {
 	case !wanted.AUC && !wanted.LogLoss || joint.Counted == 0:
 	case joint.Number != nil:
 		return []string{"AUC and log loss apply to classification, and this is a regression task"}
-	case joint.LogLoss == nil:
-		return []string{"this node is too old to report AUC and log loss: update Caucus there"}
 	case wanted.AUC && joint.AUC == nil:
 		return []string{"AUC is undefined: all rows have the same true class"}
 	}
@@ -133,7 +127,7 @@ func rareClasses(e api.Evaluation, confusion confusionTable) []string {
 }
 
 func redactSmallCounts(e api.Evaluation) api.Evaluation {
-	e.MinRows = max(e.MinRows, ml.MinRows) // nodes before 0.6.0 send no minimum
+	e.MinRows = max(e.MinRows, ml.MinRows) // an evaluation without a minimum must not reveal all counts
 	if e.Joint.Counted < e.MinRows {
 		e.About = "Evaluated on " + e.Count(e.Joint.Counted) + " rows."
 	}

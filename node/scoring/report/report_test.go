@@ -65,7 +65,7 @@ func TestReportWithholdsGainThatRevealsRareClass(t *testing.T) {
 	}
 }
 
-func TestDisplayLabelsAreAddedToOlderNodesCells(t *testing.T) {
+func TestCellsHaveDisplayLabels(t *testing.T) {
 	member := api.Score{Name: "together", Counted: 10, Accuracy: 0.7, Counts: 0.5, CountsAnyone: new(0.4)}
 	e := api.Evaluation{
 		Joint: api.Score{Name: "together", Counted: 10, Accuracy: 0.9}, Anyone: &member, Members: []api.Score{member, member},
@@ -74,12 +74,6 @@ func TestDisplayLabelsAreAddedToOlderNodesCells(t *testing.T) {
 	report.AddCells(&e)
 	if c, line := e.Cells.Columns[0], e.Cells.Lines[0]; c.Title+c.Label+line.Name+line.Label != "right"+"accuracy"+"together"+"ensemble" {
 		t.Errorf("got %+v and %+v", c, line)
-	}
-	for i := range e.Cells.Columns {
-		e.Cells.Columns[i].Label = ""
-	}
-	for i := range e.Cells.Lines {
-		e.Cells.Lines[i].Label = ""
 	}
 	rows := report.New(e, report.Columns{}).Cells()
 	got := strings.Join(rows[0], "|")
