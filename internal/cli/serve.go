@@ -111,11 +111,10 @@ The flags are those of "caucus serve", which also restarts the node later.`
 // parseArgs turns positional arguments (files and links) into settings.
 func parseArgs(given *flags.Set) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, words []string) error {
-		err := given.ParseArgs(words, cmd.Name() == "join")
-		if warning := given.SeveralModels(); err == nil && warning != "" {
-			say("Note: %s", warning)
+		if err := given.ParseArgs(words, cmd.Name() == "join"); err != nil {
+			return err
 		}
-		return err
+		return given.CheckOneModel()
 	}
 }
 

@@ -3,6 +3,7 @@ package flags
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -59,18 +60,17 @@ func (v value) Set(text string) error {
 	return v.set.Typed.Parse(v.key, settings.FromFlag, text)
 }
 
-// pretrained has the flags that name an already trained model, in order of precedence.
+// pretrained has the flags that name an already trained model.
 var pretrained = []settings.Key{settings.ModelFile, settings.LLM, settings.Upstream}
 
-// SeveralModels returns a warning if the command line names more than one model, or "". For backward compatibility this is
-// not an error: the node starts with one of the models.
-func (s *Set) SeveralModels() string {
+// CheckOneModel returns an error if the command line names more than one model.
+func (s *Set) CheckOneModel() error {
 	named := slices.DeleteFunc(slices.Clone(pretrained), func(k settings.Key) bool { return !s.Typed.IsOn(k) })
 	if len(named) == 0 || len(named) == 1 && !s.repeatsModel {
-		return ""
+		return nil
 	}
-	const text = "a node has one model, so only --%s %s votes. For each other model, start a node with its own --name and --join"
-	return fmt.Sprintf(text, named[0], s.Typed.Absolute().Printable(named[0]))
+	return errors.New("a node has one model: give only one --model-file, --llm or --upstream. " +
+		"For each other model, start a node with its own --name and --join")
 }
 
 // Change reads the environment and the --config file. They also supply the flags that are no settings, such as --save.
