@@ -63,7 +63,7 @@ func (h *Host) planSharedTable(data loader.Spec, count int) (team []demoNode, er
 func (h *Host) openTeam(demo Demo) (team []demoNode, err error) {
 	data := loader.Spec{Settings: demo.Settings}
 	list, open := os.ReadDir, h.Loader().OpenTable
-	if isExample(data.Data) && !state.Exists(data.Data) {
+	if data.Data == settings.Example && !state.Exists(data.Data) {
 		data.Data, list, open = dataset.FlowersDir, dataset.Flowers.ReadDir, openExample
 	} else if info, err := os.Stat(data.Data); err != nil || !info.IsDir() || state.Exists(filepath.Join(data.Data, "_SUCCESS")) { // _SUCCESS marks a folder as one Spark table
 		return h.planSharedTable(data, cmp.Or(demo.Nodes, defaultDemoNodes))
@@ -98,11 +98,6 @@ func (h *Host) openTeam(demo Demo) (team []demoNode, err error) {
 }
 
 const maxDemoNodes = 20
-
-// isExample reports whether --data names the built-in example. The README of 0.3.0 calls it docs/flowers.
-func isExample(name string) bool {
-	return name == settings.Example || filepath.Clean(name) == filepath.FromSlash("docs/flowers")
-}
 
 // openExample reads a table of the built-in example folder. It has the signature of OpenTable.
 func openExample(data loader.Spec) (*dataset.Dataset, error) {

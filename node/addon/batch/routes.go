@@ -25,21 +25,16 @@ type UploadReader struct {
 	files  Uploads
 }
 
-// Start serves /table, which converts an uploaded file to CSV rows. The web page then requests predictions for them.
+// Start serves /table/{name}, which converts an uploaded file to CSV rows. The web page then requests predictions for them.
 func Start(srv *server.Server, files Uploads) UploadReader {
 	s := UploadReader{srv, files}
-	srv.Route("POST /table", server.Owner, s.readFile).Doc(server.TagFiles, server.AnyFile, api.File{},
-		"Convert a table (.csv, .xlsx and other formats) to clean CSV.")
 	srv.Route("POST /table/:name", server.Owner, s.readUpload).Upload(server.MaxUpload).Doc(server.TagFiles, server.AnyFile, api.File{},
 		"Convert an upload to clean CSV. From this machine, it also accepts Parquet, and folders as for PUT /files.")
 	return s
 }
 
-// readFile converts the table file in the request body to clean CSV.
-func (s UploadReader) readFile(c *gin.Context) (any, error) { return input.ReadFile(c.Request.Body) }
-
-// readUpload is like readFile, but also takes Parquet files and folders. It accepts these only from this machine, because the
-// code that parses them trusts the sizes that a file states about itself.
+// readUpload converts the table in the request body to clean CSV. It accepts Parquet files and folders only from this
+// machine, because the code that parses them trusts the sizes that a file states about itself.
 func (s UploadReader) readUpload(c *gin.Context) (any, error) {
 	defer server.DiscardBody(c)
 	if !s.server.IsLocal(c.Request) {
