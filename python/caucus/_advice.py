@@ -69,7 +69,7 @@ class Note(NamedTuple):
 
 
 def notes_of(reply: dict[str, Any]) -> list[Note]:
-    """Return the notes of a reply. Only one without a code, as from an older node, can have a flag in its text."""
+    """Return the notes of a reply. Only one without a code can have a flag in its text."""
     details = reply.get("note_details", [])
     notes = []
     for i, text in enumerate(reply.get("notes") or []):
@@ -89,8 +89,7 @@ def warn_about(url: str, reply: dict[str, Any]) -> None:
         warnings.warn(in_python(text), stacklevel=_level_of_user())
     is_partial = lost or reply.get("missing") or reply.get("weights_pending")
     for note in notes_of(reply):
-        may_be_loss = note.code in LOSSES or "note_details" not in reply
-        if note.is_warning and (is_partial and may_be_loss or (url, note.text) not in told):
+        if note.is_warning and (is_partial and note.code in LOSSES or (url, note.text) not in told):
             told.add((url, note.text))
             warnings.warn(note.text, stacklevel=_level_of_user())
 

@@ -62,7 +62,7 @@ class Classifier(Team):
         threshold: Mapping[Any, float] | str | None = None,
     ) -> None:
         super().__init__(node, for_=for_, here=here, timeout=timeout, weights=weights, live=live, quorum=quorum)
-        self._init_later("threshold", threshold)
+        self.threshold = threshold
 
     def fit(self, X, y):
         """Train nothing, and return self. It only notes how `y` encodes the classes, and predicts in that form."""
@@ -167,7 +167,7 @@ class Classifier(Team):
         return values_of(classes, self.labels_ or list(node.labels.values()), node.labels)
 
     def __setstate__(self, state: dict[str, Any]) -> None:
-        vars(self).update(state)
+        super().__setstate__(state)
         if isinstance(labels := state.get("labels_"), dict):  # 0.1.0 pickled each class under its text
             self.labels_ = sorted(labels.values())
 
@@ -180,7 +180,7 @@ class Classifier(Team):
 
 
 def _normalized(columns: Columns) -> Columns:
-    """Scale the rows that do not sum to 1, because y lacks a class, or an older node has rounded."""
+    """Scale the rows that do not sum to 1, because y lacks a class."""
     totals = list(map(sum, zip(*columns)))
     if all(abs(total - 1) < 1e-6 for total in set(totals)):
         return columns

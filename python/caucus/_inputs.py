@@ -1,4 +1,4 @@
-"""Sends a table to /consensus in batches: by columns if the node offers that, and else as JSON rows."""
+"""Sends a table to /consensus in batches: by columns, or as JSON rows to get the members' votes."""
 
 import array
 import math
@@ -45,12 +45,12 @@ class InputTable:
         if self._card.get("id_column") and self.count:  # equal parts: a short last one could hide another table's ids
             size = math.ceil(self.count / math.ceil(self.count / size))
         for start in range(0, self.count, size):
-            if self._card.get("columnar") and not with_votes:
+            if with_votes:
+                yield ask_rows(node, list(map(self.named, self.rows(start, start + size))), options)
+            else:
                 batch = [column[start : start + size] for column in self._columns]
                 columns, reply = node._ask_columnar(batch, {"names": self._names, **options})
                 yield reply, columns
-            else:
-                yield ask_rows(node, list(map(self.named, self.rows(start, start + size))), options)
 
     def rows(self, start: int = 0, stop: int | None = None) -> list[list[Any]]:
         """Return rows as lists of JSON values."""

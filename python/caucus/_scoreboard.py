@@ -20,8 +20,6 @@ GAINS_TITLE = "Each member on its own rows, as it reports:"
 ANSWER = "true target value"
 # A notebook shows the columns of the terminal, and these optional ones, by their titles in the reply.
 TITLES = {"right, with decimal", "AUC", "weight"}
-# Nodes before 0.8.0 send no display labels.
-LABELS = {"right, with decimal": "accuracy", "usually off by": "MAE", "likely": "95% CI"}
 LINE_LABELS = {"joint": "ensemble", "anyone": "ensemble (for anyone)", "mean": "unweighted mean"}
 # The columns of to_frame, by their keys in the reply.
 CLASSIFICATION_METRICS = {"accuracy": "accuracy", "low": "ci_low", "high": "ci_high"}
@@ -67,14 +65,12 @@ class Scoreboard(dict[str, Any]):
             return _entries(self["board"])
         if not any(member["counted"] for member in self["members"] or []):
             return []
-        if "cells" not in self:
-            return _table_of_old_node(self)
         cells = self["cells"]
         shown = [c["title"] for c in cells["columns"] if c["title"] in TITLES or not c.get("optional")]
         titles = [title for title in shown if title != "right" and any(title in x["text"] for x in cells["lines"])]
-        labels = LABELS | {c["title"]: c["label"] for c in cells["columns"] if c.get("label")}
-        lines = [[_line_label(line), *(line["text"].get(title, "") for title in titles)] for line in cells["lines"]]
-        return [["name", *(labels.get(title, title) for title in titles)], *lines]
+        labels = {c["title"]: c["label"] for c in cells["columns"]}
+        lines = [[line["label"], *(line["text"].get(title, "") for title in titles)] for line in cells["lines"]]
+        return [["name", *(labels[title] for title in titles)], *lines]
 
     def _notes(self, with_hints: bool = True, after_remarks: Sequence[str] = ()) -> list[str]:
         if self._shows_board():
@@ -100,7 +96,7 @@ class Scoreboard(dict[str, Any]):
 
     def _gains_table(self) -> list[list[str]]:
         """Return the members' own reports as text, with headings in the case of the leaderboard's."""
-        if self._shows_board() or "gains" not in self.get("cells", {}):
+        if self._shows_board() or "gains" not in self["cells"]:
             return []
         headings, *rows = self["cells"]["gains"]
         return [[heading.lower().replace("mae", "MAE") for heading in headings], *rows]
@@ -130,13 +126,6 @@ def _html_table(table: list[list[str]]) -> str:
         for tag, row in zip(["th"] + ["td"] * len(table), table)
     ]
     return f"<table>{''.join(rows)}</table>"
-
-
-def _line_label(line: dict[str, Any]) -> str:
-    """Return the name to display for a line of the cells."""
-    kind = "mean" if line["kind"] == "baseline" and not line["name"].startswith("always") else line["kind"]
-    name = f"baseline ({line['name']})" if kind == "baseline" else line["name"]
-    return str(line.get("label") or LINE_LABELS.get(kind, name))
 
 
 def _entries(board: dict[str, Any]) -> list[list[str]]:
@@ -188,33 +177,6 @@ def _board_scores(board: dict[str, Any]) -> list[dict[str, Any]]:
     if line := board.get("always"):
         lines.append({"name": f"baseline ({line['name']})", metric: line["figure"]})
     return lines
-
-
-def _table_of_old_node(reply: dict[str, Any]) -> list[list[str]]:
-    """Nodes before 0.7.0 send no cells. Their replies never change, so new columns don't belong here."""
-    members = sorted(reply["members"] or [], key=lambda member: member.get("rank", len(reply["members"]) + 1))
-    measured = sum(member["counted"] > 0 for member in members)
-    joint = [{**reply["joint"], "name": LINE_LABELS["joint"]}] * (measured > 1)
-    if joint and "anyone" in reply:
-        joint.append({**reply["anyone"], "name": LINE_LABELS["anyone"]})
-    mean = [reply["mean"]] if "mean" in reply and _figures(reply["mean"])[0] != _figures(reply["joint"])[0] else []
-    baselines = [{**line, "name": LINE_LABELS["mean"]} for line in mean]
-    baselines.append({**reply["always"], "name": f"baseline ({reply['always']['name']})"})
-    shares = {"counts": "weight"} if len(members) > 1 else {}
-    table = [["name", "MAE" if "number" in reply["joint"] else "accuracy", "95% CI", *shares.values()]]
-    for line in joint + members + baselines:
-        is_member = any(line is member for member in members)
-        table.append([line["name"], *_figures(line), *(f"{line.get(key, 0):.0%}" * is_member for key in shares)])
-    return table
-
-
-def _figures(score: dict[str, Any]) -> list[str]:
-    if not score["counted"]:
-        return ["-", ""]
-    if "number" not in score:
-        return [f"{score['accuracy']:.1%}", f"{100 * score['low']:.0f} to {score['high']:.0%}"]
-    error, low, high = (f"{float(format(score['number'][key], '.3g')):,g}" for key in ("error", "low", "high"))
-    return [error, f"{low} to {high}"]
 
 
 def question_of(X: Any, y: Any, card: dict[str, Any]) -> dict[str, Any]:

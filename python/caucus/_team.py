@@ -21,8 +21,8 @@ from ._progress import Progress
 from ._secrets import redact
 
 SETTINGS = ["node", "for_", "here", "timeout", "weights", "live", "quorum"]
-# The types of the settings whose names were free until 0.9.0.
-LATER_SETTINGS: dict[str, Any] = {"quorum": numbers.Integral, "threshold": (str, Mapping)}
+# An old pickle may have a program's own attribute under the name of these settings. It then has another type.
+SETTING_TYPES: dict[str, Any] = {"quorum": numbers.Integral, "threshold": (str, Mapping)}
 OVERLAP = (
     "The members were trained on {:,} of these {:,} rows, and fit does not retrain them, so a score is optimistic. "
     "For out-of-fold scores: node.evaluate(X, y)"
@@ -39,7 +39,7 @@ class Team:
     live = False
     quorum: int | None = None
     _settings = SETTINGS
-    _passed: tuple[str, ...] = ()  # see _setting. MLflow would refuse to save a frozenset
+    _own: tuple[str, ...] = ()  # see __setstate__. MLflow would refuse to save a frozenset
 
     def __init__(
         self,
@@ -55,30 +55,13 @@ class Team:
         self.node, self.for_, self.here, self.timeout = node, for_, here, timeout
         self.weights = weights
         self.live = live
-        self._init_later("quorum", quorum)
-
-    def _init_later(self, name: str, value: Any) -> None:
-        """Set one of LATER_SETTINGS. None keeps what a subclass has under that name."""
-        if value is not None:
-            setattr(self, name, value)
-            self._passed += (name,)
-        elif getattr(type(self), name) is None:
-            vars(self).setdefault(name, None)
+        self.quorum = quorum
+        self._own = ()
 
     def _setting(self, name: str) -> Any:
-        """Return a setting, or None if it is the program's own attribute, such as `threshold = 0.3`.
-
-        That is a value of another type under a name in LATER_SETTINGS, unless it was passed to Caucus.
-        """
+        """Return a setting, or None if it is an old pickle's own attribute, such as `threshold = 0.3`."""
         value = getattr(self, name)
-        if name in LATER_SETTINGS and name not in self._passed and not isinstance(value, LATER_SETTINGS[name]):
-            return None
-        return value
-
-    def _subclass_parameters(self) -> set[str]:
-        """Return the parameters of __init__, if that is not Caucus's own."""
-        init = type(self).__init__
-        return set() if init.__module__.startswith("caucus.") else set(inspect.signature(init).parameters)
+        return None if name in self._own and not isinstance(value, SETTING_TYPES[name]) else value
 
     def votes(self, X: Any) -> Any:
         """Return each member's prediction for each row. It needs pandas.
@@ -219,15 +202,12 @@ class Team:
         names = [name for name in takes if name in vars(self)]
         if any(parameter.kind == parameter.VAR_KEYWORD for parameter in takes.values()):
             names += self._settings
-        own = self._subclass_parameters()
-        return {name: getattr(self, name) if name in own else self._setting(name) for name in names}
+        return {name: self._setting(name) for name in names}
 
     def set_params(self, **params: Any) -> Any:
         for name in params.keys() - {*self._settings, *self.get_params()}:
             raise ValueError(f"invalid parameter {name}: use {', '.join(self.get_params())}")
         vars(self).update(params)
-        if passed := (params.keys() & LATER_SETTINGS.keys()) - self._subclass_parameters():
-            self._passed = tuple(sorted(passed.union(self._passed)))
         return self
 
     def __sklearn_is_fitted__(self) -> bool:
@@ -252,6 +232,12 @@ class Team:
         if isinstance(state.get("node"), str) and "#" in self.node:  # a link with a secret, which a Node withholds
             state["node"] = Node(self.node)
         return state
+
+    def __setstate__(self, state: dict[str, Any]) -> None:
+        vars(self).update(state)
+        if "_own" not in state:  # an old pickle
+            values = {name: getattr(self, name) for name in SETTING_TYPES if getattr(self, name, None) is not None}
+            self._own = tuple(name for name, value in values.items() if not isinstance(value, SETTING_TYPES[name]))
 
 
 def _checked_quorum(quorum: Any) -> int | None:

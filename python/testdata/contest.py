@@ -207,7 +207,7 @@ class Contest(unittest.TestCase):
     def test_names_and_teams_of_last_time(self) -> None:
         X = TRAIN[["Pclass", "Fare"]]
         linear, tree = LogisticRegression().fit(X, Y), DecisionTreeClassifier().fit(X, Y)
-        with caucus.share(linear, X, Y, name="LogisticRegression") as old:  # as earlier releases start it
+        with caucus.share(linear, X, Y, name="LogisticRegression") as old:
             with caucus.share(tree, X, Y, join=old.join_link) as new:
                 self.assertRegex(new.name, r"^[\w-]+-DecisionTreeClassifier$")
                 wait_for(lambda: [m["name"] for m in old.members] == [old.name, new.name])

@@ -187,10 +187,6 @@ class HeldOut(unittest.TestCase):
         self.assertEqual(board["members"][1]["accuracy"], TREE.score(NEW_X, NEW_Y))
         self.assertIn("<td>ensemble</td>", board._repr_html_())
         self.assertRegex(repr(board), r"name +accuracy +95% CI +AUC +weight")
-        board["cells"]["columns"] = [column for column in board["cells"]["columns"] if column["title"] != "AUC"]
-        shown = repr(board)
-        del board["cells"]  # nodes before 0.7.0 send none
-        self.assertEqual(repr(board), shown)
         self.assertEqual(node.evaluate()["members"][1]["origin"], "refuted")
 
     def test_cross_validation_on_own_rows_warns(self) -> None:

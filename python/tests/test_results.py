@@ -68,14 +68,6 @@ def test_a_threshold_changes_only_the_class(share: Share) -> None:
         with pytest.raises(ValueError, match="threshold"):
             caucus.Classifier(node, threshold=wrong).predict(NEW)
 
-    class Earlier(caucus.Classifier):
-        def __init__(self) -> None:
-            self.threshold = 0.3
-            super().__init__(node)
-
-    assert Earlier().threshold == 0.3
-    np.testing.assert_array_equal(Earlier().predict(NEW), model.predict(NEW))
-
 
 @pytest.mark.parametrize(
     "own, asked, expected",
