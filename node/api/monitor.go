@@ -16,9 +16,6 @@ const (
 	// KeepAlive is the longest pause in an event stream. Proxies close idle connections.
 	KeepAlive  = 15 * time.Second
 	maxSilence = 4 * KeepAlive
-
-	// LastEventHeader names the kind of event that ends a complete stream. Release 0.9.0 sends neither.
-	LastEventHeader = "Caucus-Last-Event"
 )
 
 // The ways in which Monitor loses a node.
@@ -60,7 +57,7 @@ func (c *Client) Monitor(ctx context.Context, follow bool, show func(Event) erro
 	switch {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
-	case resp.Header.Get(LastEventHeader) != "", !follow && lines.Err() != nil:
+	case follow, lines.Err() != nil:
 		return ErrStreamBroken
 	}
 	return nil

@@ -74,7 +74,6 @@ func (s *Server) monitor(c *gin.Context) (any, error) {
 		return nil, nil
 	}
 	s.Team.Changed() // weights are reported only while somebody watches
-	c.Header(api.LastEventHeader, string(api.EventStop))
 	untilStop, end := context.WithCancel(c.Request.Context())
 	defer end()
 	c.Request = c.Request.WithContext(untilStop)
