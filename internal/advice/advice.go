@@ -19,8 +19,8 @@ type Advice struct {
 	Values map[string]string `json:"values,omitempty" description:"The variable parts of the text, such as column names."`
 	Text   string            `json:"text" description:"The sentence for a terminal, exactly as it occurs in a message of this reply."`
 
-	Setting string `json:"setting,omitempty" description:"The setting or option to change, if there is one (since 0.11.0)."`
-	Value   string `json:"value,omitempty" description:"Its new value; a list is one line of CSV (since 0.11.0)."`
+	Setting string `json:"setting,omitempty" description:"The setting or option to change, if there is one."`
+	Value   string `json:"value,omitempty" description:"Its new value; a list is one line of CSV."`
 }
 
 // Error returns the sentence for a terminal. It lets an error wrap an Advice with %w.

@@ -12,7 +12,7 @@ import (
 // commit is set by the linker in builds between two releases. See python/tools/binary.py.
 var commit string
 
-// version returns the number of the release, such as 0.2.0, or 0.2.0+g1a2b3c4 between two of them.
+// version returns the number of the release, such as 1.2.3, or 1.2.3+g1a2b3c4 between two of them.
 func version() string {
 	if commit != "" {
 		return caucus.Version + "+" + commit

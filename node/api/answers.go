@@ -56,7 +56,7 @@ const (
 type Question struct {
 	Features  *Features  `json:"features,omitempty" description:"one input row: an object by feature name, or a list in the order of the node's features"`
 	Instances []Features `json:"instances,omitempty" description:"many input rows, instead of features"`
-	Originals *Features  `json:"originals,omitempty" description:"the text that each value of features was parsed from, for external models (since 0.8.0)"`
+	Originals *Features  `json:"originals,omitempty" description:"the text that each value of features was parsed from, for external models"`
 	Options
 
 	Notes []string `json:"-"` // about the parts of the request that were ignored
@@ -73,15 +73,15 @@ type Options struct {
 	Here    bool   `json:"here,omitempty" query:"here" description:"predict locally and never send the input to peers; only models on the node's machine vote"`
 	Show    bool   `json:"show,omitempty" description:"for display: wait briefly for late votes, and add each row's vote weights to a batch"`
 
-	Unlisted bool `json:"unlisted,omitempty" description:"keep the request out of GET /rounds on all nodes (since 0.6.0)"`
+	Unlisted bool `json:"unlisted,omitempty" description:"keep the request out of GET /rounds on all nodes"`
 
-	Patient    bool `json:"patient,omitempty" description:"without timeout, wait for slow models as long as allowed (since 0.8.0)"`
-	NoExternal bool `json:"no_external,omitempty" description:"fail with status 409 rather than query a model server or language model (since 0.8.0)"`
+	Patient    bool `json:"patient,omitempty" description:"without timeout, wait for slow models as long as allowed"`
+	NoExternal bool `json:"no_external,omitempty" description:"fail with status 409 rather than query a model server or language model"`
 
-	Weights FixedWeights `json:"weights,omitempty" description:"fixed vote weights by member name, as in scikit-learn's VotingClassifier; unnamed members get 1, and 0 excludes one (since 0.9.0)"`
-	Live    bool         `json:"live,omitempty" description:"query the models of online members instead of matching their lent predictions by id (since 0.9.0)"`
+	Weights FixedWeights `json:"weights,omitempty" description:"fixed vote weights by member name, as in scikit-learn's VotingClassifier; unnamed members get 1, and 0 excludes one"`
+	Live    bool         `json:"live,omitempty" description:"query the models of online members instead of matching their lent predictions by id"`
 
-	Threshold Threshold `json:"threshold,omitzero" description:"an object with the probability from which a class is predicted, or balanced, which needs the password; any other value is ignored (since 0.10.0)"`
+	Threshold Threshold `json:"threshold,omitzero" description:"an object with the probability from which a class is predicted, or balanced, which needs the password; any other value is ignored"`
 }
 
 // MaxWait is the longest time that a request waits for votes.
@@ -101,7 +101,7 @@ type Prediction struct {
 	Model         string             `json:"model" description:"model type, such as randforest"`
 	Name          string             `json:"name" description:"name of the member"`
 	Abstain       string             `json:"abstain,omitempty" description:"why the model made no prediction"`
-	Down          bool               `json:"down,omitempty" description:"the model abstains because its model server is down (since 0.8.0)"`
+	Down          bool               `json:"down,omitempty" description:"the model abstains because its model server is down"`
 	Noted
 }
 
@@ -145,11 +145,11 @@ type Consensus struct {
 	Round     string  `json:"round" description:"id of this request, as in GET /rounds and POST /labels"`
 	ElapsedMS float64 `json:"elapsed_ms" description:"duration of the vote in milliseconds"`
 
-	Uncalibrated float64 `json:"uncalibrated,omitempty" description:"the votes' weighted mean probability of the predicted class, if calibration changes its whole percentage (since 0.9.0)"`
+	Uncalibrated float64 `json:"uncalibrated,omitempty" description:"the votes' weighted mean probability of the predicted class, if calibration changes its whole percentage"`
 
-	Explanation *Explanation `json:"explanation,omitempty" description:"with the option why: Shapley values (since 0.10.0)"`
+	Explanation *Explanation `json:"explanation,omitempty" description:"with the option why: Shapley values"`
 
-	Advice []advice.Advice `json:"advice,omitempty" description:"the advice in notes, for clients that word it themselves (since 0.10.0)"`
+	Advice []advice.Advice `json:"advice,omitempty" description:"the advice in notes, for clients that word it themselves"`
 }
 
 // Vote is one member's prediction for one row, or the reason why it gave none.
@@ -159,7 +159,7 @@ type Vote struct {
 	Model         string             `json:"model" description:"model type, such as randforest"`
 	Outcome       string             `json:"outcome" enum:"ok,abstain,timeout,offline,error,busy,not asked" description:"ok if the member voted, else why not; not asked: the row had to stay on this machine"`
 	Reason        string             `json:"reason,omitempty" description:"why the member did not vote, as a sentence"`
-	Down          bool               `json:"down,omitempty" description:"it did not vote because its model server is down (since 0.8.0)"`
+	Down          bool               `json:"down,omitempty" description:"it did not vote because its model server is down"`
 	Prediction    *float64           `json:"prediction,omitempty" description:"regression: the predicted value"`
 	Label         string             `json:"label,omitempty" description:"the predicted class, or the rounded value as text"`
 	Probabilities map[string]float64 `json:"probabilities,omitempty" description:"probability by class, if the model has probabilities"`
@@ -168,12 +168,12 @@ type Vote struct {
 	Read          *float64           `json:"read,omitempty" description:"fraction of the model's input that the row supplied; absent if complete"`
 	Lacks         []string           `json:"lacks,omitempty" description:"up to three important features that are missing in the row, the most important first"`
 	Needed        *bool              `json:"needed,omitempty" description:"false if the node stopped waiting, because this vote could not change the class"`
-	Skipped       bool               `json:"skipped,omitempty" description:"the node stopped waiting, because the member missed the timeout of an earlier request (since 0.9.0)"`
+	Skipped       bool               `json:"skipped,omitempty" description:"the node stopped waiting, because the member missed the timeout of an earlier request"`
 	Copy          time.Time          `json:"copy,omitzero" description:"if a lent model voted for the member: when it was lent"`
 	MS            float64            `json:"ms,omitempty" description:"latency of the vote in milliseconds"`
 
-	UntrimmedWeight float64 `json:"untrimmed_weight,omitempty" description:"regression: the vote's weight before the trimmed mean; needs the password (since 0.11.0)"`
-	IsTrimmed       bool    `json:"trimmed,omitempty" description:"regression: the trimmed mean has cut most of untrimmed_weight; needs the password (since 0.11.0)"`
+	UntrimmedWeight float64 `json:"untrimmed_weight,omitempty" description:"regression: the vote's weight before the trimmed mean; needs the password"`
+	IsTrimmed       bool    `json:"trimmed,omitempty" description:"regression: the trimmed mean has cut most of untrimmed_weight; needs the password"`
 }
 
 // Batch is the ensemble prediction for many rows.
@@ -186,16 +186,16 @@ type Batch struct {
 	Reason    string      `json:"reason" description:"how the votes were weighted, as a sentence"`
 	Invited   int         `json:"invited" description:"number of members that were eligible to vote, this node included: the length of votes"`
 	Trained   int         `json:"trained,omitempty" description:"number of rows that are, or may be, in a voter's training data; needs the password"`
-	NotJoined bool        `json:"not_joined,omitempty" description:"the node has failed to join its team; the first note says so (since 0.7.0)"`
+	NotJoined bool        `json:"not_joined,omitempty" description:"the node has failed to join its team; the first note says so"`
 	Votes     []BatchVote `json:"votes" nullable:"false" description:"each invited member's predictions, or why it gave none"`
 	Missing   []string    `json:"missing,omitempty" description:"names of offline teammates whose votes are missing"`
 	Noted
 	Round     string  `json:"round" description:"id of this request"`
 	ElapsedMS float64 `json:"elapsed_ms" description:"duration of the vote in milliseconds"`
 
-	WeightsPending bool `json:"weights_pending,omitempty" description:"the learned weights were not ready, so the same request may give other predictions later; a note says so (since 0.8.0)"`
+	WeightsPending bool `json:"weights_pending,omitempty" description:"the learned weights were not ready, so the same request may give other predictions later; a note says so"`
 
-	Overlap int `json:"overlap,omitempty" description:"like trained, but only if duplicates by chance cannot explain so many (since 0.10.0)"`
+	Overlap int `json:"overlap,omitempty" description:"like trained, but only if duplicates by chance cannot explain so many"`
 }
 
 // Result is the ensemble prediction for one row of a batch.
@@ -218,7 +218,7 @@ type BatchVote struct {
 	Model       string     `json:"model" description:"model type, such as randforest"`
 	Outcome     string     `json:"outcome" enum:"ok,abstain,timeout,offline,error,busy,not asked" description:"ok if the member voted on any row, else why not"`
 	Reason      string     `json:"reason,omitempty" description:"why the member did not vote, as a sentence"`
-	Down        bool       `json:"down,omitempty" description:"it did not vote because its model server is down (since 0.8.0)"`
+	Down        bool       `json:"down,omitempty" description:"it did not vote because its model server is down"`
 	Labels      []int      `json:"labels,omitempty" description:"classification, per row: index into classes; -1 if the member abstained"`
 	Weight      float64    `json:"weight,omitempty" description:"the member's mean weight over the rows; the weights add up to 1"`
 	MS          float64    `json:"ms,omitempty" description:"latency of the vote in milliseconds"`

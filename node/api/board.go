@@ -11,10 +11,10 @@ type Board struct {
 	IsMain   bool    `json:"is_main" description:"show this instead of the cross-validation leaderboard: this node owns the test set, or is a student of its owner"`
 	Entries  []Entry `json:"entries" description:"the members, the best first and the unranked last"`
 
-	Note string `json:"note,omitempty" description:"a remark about the whole test (since 0.7.0)"`
+	Note string `json:"note,omitempty" description:"a remark about the whole test"`
 
-	Together *Reference `json:"together,omitempty" description:"cross-validated score of the ensemble of all ranked models (since 0.7.0)"`
-	Always   *Reference `json:"always,omitempty" description:"score of the baseline, a constant prediction (since 0.7.0)"`
+	Together *Reference `json:"together,omitempty" description:"cross-validated score of the ensemble of all ranked models"`
+	Always   *Reference `json:"always,omitempty" description:"score of the baseline, a constant prediction"`
 
 	WhyNoTogether string `json:"why_no_together,omitempty" description:"why the ensemble's score is withheld; if scores are rounded, note says it instead"`
 }
@@ -28,13 +28,13 @@ type Reference struct {
 	Answer string  `json:"answer,omitempty" description:"for the baseline: the class or value that it predicts"`
 }
 
-// Marks are the leaderboard of one of a node's own hidden tests, current or past. GET /marks lists them, since 0.7.0.
+// Marks are the leaderboard of one of a node's own hidden tests, current or past. GET /marks lists them.
 type Marks struct {
 	Number    int       `json:"number" description:"number of the hidden test; the oldest is 1"`
 	Began     time.Time `json:"began" description:"when the test began"`
-	Source    string    `json:"source" description:"the file that its rows came from; empty for a past test of release 0.6.0"`
+	Source    string    `json:"source" description:"the file that its rows came from; empty for a past test that did not record it"`
 	IsCurrent bool      `json:"is_current" description:"the test is still running"`
-	Board     *Board    `json:"board" description:"its leaderboard, unrounded; a past test of release 0.6.0 has no target and 0 rows"`
+	Board     *Board    `json:"board" description:"its leaderboard, unrounded; a past test without source has no target and 0 rows"`
 }
 
 // An Entry is one member's line on a Board. It has the score of the member's latest model.

@@ -20,9 +20,9 @@ type Labels struct {
 	Note  string         `json:"note,omitempty" description:"a hint, such as how to use a teammate's labelled rows"`
 	Here  bool           `json:"here,omitempty" description:"this node's labelled rows and images stay on its machine"`
 
-	Leaves string `json:"leaves,omitempty" description:"what teammates get of these rows, if here is false (since 0.6.0)"`
+	Leaves string `json:"leaves,omitempty" description:"what teammates get of these rows, if here is false"`
 
-	Withheld int `json:"withheld,omitempty" description:"number of rows that were labelled while here was true, and stay on this machine until POST /labels/share; 0 while here is true (since 0.9.0)"`
+	Withheld int `json:"withheld,omitempty" description:"number of rows that were labelled while here was true, and stay on this machine until POST /labels/share; 0 while here is true"`
 }
 
 // Weights is the reply of GET /weights: the members' vote weights, as learned from labelled rows.
@@ -37,7 +37,7 @@ type Weights struct {
 
 	Noted
 
-	Advice []advice.Advice `json:"advice,omitempty" description:"the advice in notes, for clients that word it themselves (since 0.10.0)"`
+	Advice []advice.Advice `json:"advice,omitempty" description:"the advice in notes, for clients that word it themselves"`
 }
 
 // MemberWeight says how one member did on the labelled rows.
@@ -51,9 +51,9 @@ type MemberWeight struct {
 	Counted int     `json:"counted" description:"number of labelled rows that it predicted, and was not trained on"`
 	Error   float64 `json:"error,omitempty" description:"regression: MAE on these rows"`
 
-	AtMost  *UpperBound `json:"at_most,omitempty" description:"its score on the labelled rows that it may have been trained on (since 0.9.0)"`
-	IsMuted bool        `json:"muted,omitempty" description:"it failed the audit or its classes seem swapped, so it has no weight (since 0.9.0)"`
-	CopyOf  string      `json:"copy_of,omitempty" description:"name of a member with which it shares one vote (since 0.9.0)"`
+	AtMost  *UpperBound `json:"at_most,omitempty" description:"its score on the labelled rows that it may have been trained on"`
+	IsMuted bool        `json:"muted,omitempty" description:"it failed the audit or its classes seem swapped, so it has no weight"`
+	CopyOf  string      `json:"copy_of,omitempty" description:"name of a member with which it shares one vote"`
 }
 
 // An UpperBound is a model's score on rows that it may have been trained on. On new rows it does at most this well.

@@ -2,7 +2,7 @@ package api
 
 // Lending is the reply of GET /lending: how far this node's lent model (--lend) has spread among its teammates.
 type Lending struct {
-	Holders []string `json:"holders" description:"online members that have this node's current lent model; releases before 0.7.0 do not report it"`
+	Holders []string `json:"holders" description:"online members that have this node's current lent model"`
 	Pending bool     `json:"pending" description:"a lent model is still being transferred to or from this node"`
 	Fitting bool     `json:"fitting" description:"cross-validation is still running; the lent model will be updated with its results"`
 }
@@ -11,5 +11,5 @@ type Lending struct {
 type Export struct {
 	Name  string   `json:"name" description:"name of the member in the file"`
 	File  []byte   `json:"file" description:"the exported model file, in base64"`
-	Notes []string `json:"notes,omitempty" description:"warnings about the model (since 0.9.0)"`
+	Notes []string `json:"notes,omitempty" description:"warnings about the model"`
 }

@@ -10,7 +10,7 @@ import (
 // Noted is the part of a reply that has its notes.
 type Noted struct {
 	Notes       []string     `json:"notes,omitempty" description:"warnings and hints, as a terminal shows them"`
-	NoteDetails []NoteDetail `json:"note_details,omitempty" description:"more about each of notes, by index; a note without an entry is a warning (since 0.11.0)"`
+	NoteDetails []NoteDetail `json:"note_details,omitempty" description:"more about each of notes, by index; a note without an entry is a warning"`
 }
 
 // A NoteDetail lets a front end choose which notes to show, and word their fixes itself.

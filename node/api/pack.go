@@ -6,9 +6,9 @@ type Pack struct {
 	Members []PackedMember `json:"members" description:"the models in the pack"`
 	Missing []string       `json:"missing,omitempty" description:"members that were left out, each with the reason"`
 	Learnt  bool           `json:"learnt" description:"the pack has weights that were learned from labelled rows"`
-	Notes   []string       `json:"notes,omitempty" description:"warnings about this node's model (since 0.9.0)"`
+	Notes   []string       `json:"notes,omitempty" description:"warnings about this node's model"`
 
-	OmittedWeight float64 `json:"omitted_weight,omitempty" description:"mean weight of the missing members in this node's predictions, from 0 to 1 (since 0.10.0)"`
+	OmittedWeight float64 `json:"omitted_weight,omitempty" description:"mean weight of the missing members in this node's predictions, from 0 to 1"`
 }
 
 // PackedMember describes one member's model in a packed team.

@@ -21,8 +21,8 @@ type Running struct {
 	Password string    `json:"password"`
 	Started  time.Time `json:"started"`
 
-	PID             int      `json:"pid,omitempty"`              // since 0.9.0
-	Folder          string   `json:"folder,omitempty"`           // its state directory; since 0.9.0
+	PID             int      `json:"pid,omitempty"`
+	Folder          string   `json:"folder,omitempty"`           // its state directory
 	IsDemo          bool     `json:"demo,omitempty"`             // "caucus up" runs it, in one process with others
 	With            []string `json:"with,omitempty"`             // teammates' files, which no output may replace
 	OldFingerprints []string `json:"old_fingerprints,omitempty"` // of the passwords that rotation has replaced
@@ -34,7 +34,7 @@ type Running struct {
 // store it, so it must not change.
 func Fingerprint(password string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(password))) }
 
-// The extensions of a record's file. Releases up to 0.10.0 read only the first.
+// The extensions of a record's file.
 const (
 	runningExt  = ".json"
 	startingExt = ".starting"

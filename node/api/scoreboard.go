@@ -26,22 +26,22 @@ type Evaluation struct {
 	Sure      []Sure   `json:"sure" description:"the ensemble's calibration curve"`
 	Noted
 
-	Findings []EvaluationFinding `json:"findings,omitempty" description:"the verdict and notes in machine-readable form (since 0.6.0)"`
+	Findings []EvaluationFinding `json:"findings,omitempty" description:"the verdict and notes in machine-readable form"`
 
-	Advice []advice.Advice `json:"advice,omitempty" description:"the advice in verdict, and that on the unasked members, for clients that word it themselves (since 0.11.0)"`
+	Advice []advice.Advice `json:"advice,omitempty" description:"the advice in verdict, and that on the unasked members, for clients that word it themselves"`
 
-	ConfusionAnyone [][]int `json:"confusion_anyone,omitempty" description:"the confusion matrix without self weight, if it differs (since 0.7.0)"`
+	ConfusionAnyone [][]int `json:"confusion_anyone,omitempty" description:"the confusion matrix without self weight, if it differs"`
 
 	Unasked []string `json:"unasked,omitempty" description:"online members without a score, because this node has not sent them its rows"`
 	File    string   `json:"file,omitempty" description:"the file with the rows that the unasked members did not get, if any"`
 
-	Gains []Gain `json:"gains,omitempty" description:"what each member reports about its own rows, sorted by name; absent if nobody reports, and for a file (since 0.11.0)"`
+	Gains []Gain `json:"gains,omitempty" description:"what each member reports about its own rows, sorted by name; absent if nobody reports, and for a file"`
 
-	Board *Board `json:"board,omitempty" description:"the leaderboard of this node's or a teammate's hidden test (since 0.6.0)"`
+	Board *Board `json:"board,omitempty" description:"the leaderboard of this node's or a teammate's hidden test"`
 
 	MinRows int `json:"least,omitempty" description:"for privacy, saved reports hide row counts below this; set by --groups"`
 
-	Cells *Cells `json:"cells,omitempty" description:"the leaderboard as a table of text, ready to show (since 0.7.0)"`
+	Cells *Cells `json:"cells,omitempty" description:"the leaderboard as a table of text, ready to show"`
 }
 
 // A Gain is a member's own report on whether the ensemble beats its model on its rows. Nobody verifies it.
@@ -61,13 +61,13 @@ type Cells struct {
 	Lines   []CellLine   `json:"lines" description:"the rows in order"`
 	Remarks []string     `json:"remarks,omitempty" description:"sentences about members, to show below the table"`
 
-	Gains [][]string `json:"gains,omitempty" description:"a second table: the headings, and then one row for each of gains (since 0.11.0)"`
+	Gains [][]string `json:"gains,omitempty" description:"a second table: the headings, and then one row for each of gains"`
 }
 
 // A CellColumn is a column of the leaderboard. The first one has the main score: the accuracy or the mean error.
 type CellColumn struct {
 	Title    string `json:"title" description:"stable key of the column in lines[].text, such as right (accuracy), likely (95% CI) or usually off by (MAE)"`
-	Label    string `json:"label" description:"heading to display, such as accuracy, 95% CI or MAE; may change (since 0.8.0)"`
+	Label    string `json:"label" description:"heading to display, such as accuracy, 95% CI or MAE; may change"`
 	Optional bool   `json:"optional,omitempty" description:"hidden by default"`
 }
 
@@ -75,7 +75,7 @@ type CellColumn struct {
 type CellLine struct {
 	Kind     string            `json:"kind" enum:"joint,anyone,member,baseline" description:"joint: the ensemble; anyone: the same without self weight; baseline: the plain mean, or a constant"`
 	Name     string            `json:"name" description:"the member's name, or a stable identifier such as together"`
-	Label    string            `json:"label" description:"name to display, such as ensemble or baseline (always setosa); may change (since 0.8.0)"`
+	Label    string            `json:"label" description:"name to display, such as ensemble or baseline (always setosa); may change"`
 	Model    string            `json:"model,omitempty" description:"a member's model type"`
 	Text     map[string]string `json:"text" description:"the cells by column title, as plain text; empty cells are left out"`
 	Bar      [3]float64        `json:"bar" description:"the score and both ends of its 95% CI, scaled from 0 to 1 for a bar chart"`
@@ -97,7 +97,7 @@ type EvaluationFinding struct {
 	Values map[string]any `json:"values,omitempty" description:"the names and numbers in the text; a finding about a member has its name under member"`
 	Text   string         `json:"text" description:"the finding as a sentence; its wording may change"`
 
-	Severity string `json:"severity,omitempty" enum:"warning,hint" description:"as in note_details (since 0.11.0)"`
+	Severity string `json:"severity,omitempty" enum:"warning,hint" description:"as in note_details"`
 }
 
 // Score holds the metrics of a member, an ensemble or a baseline.
@@ -116,11 +116,11 @@ type Score struct {
 	Rank   int     `json:"rank,omitempty" description:"a member's rank; 1 is the best; absent if it cannot be compared with the others"`
 	Counts float64 `json:"counts,omitempty" description:"a member's mean weight over the rows, from 0 to 1"`
 	Note   string  `json:"note,omitempty" description:"a remark about a member, such as why it has no score"`
-	Origin string  `json:"origin,omitempty" enum:"new_row,held_out,reported,confirmed,shared_row,other_rows,group_mean,stand_in,learnt,knows_part,unchecked,other_columns,too_good,refuted" description:"how most of a member's predictions relate to its training data. new_row: a row in neither table. held_out: out-of-fold. reported: out-of-fold according to its owner. confirmed: reported, and confirmed on new rows. shared_row: out-of-fold, on a row that two different tables share. other_rows: trained on another table. group_mean: predicted for a centroid. stand_in: substituted by another model. learnt: trained on the row. knows_part: trained on some of the rows. unchecked: unknown training data. other_columns: needs a column that differs here. too_good: suspected leakage. refuted: much worse on new rows (since 0.6.0)"`
+	Origin string  `json:"origin,omitempty" enum:"new_row,held_out,reported,confirmed,shared_row,other_rows,group_mean,stand_in,learnt,knows_part,unchecked,other_columns,too_good,refuted" description:"how most of a member's predictions relate to its training data. new_row: a row in neither table. held_out: out-of-fold. reported: out-of-fold according to its owner. confirmed: reported, and confirmed on new rows. shared_row: out-of-fold, on a row that two different tables share. other_rows: trained on another table. group_mean: predicted for a centroid. stand_in: substituted by another model. learnt: trained on the row. knows_part: trained on some of the rows. unchecked: unknown training data. other_columns: needs a column that differs here. too_good: suspected leakage. refuted: much worse on new rows"`
 
-	AtMost *UpperBound `json:"at_most,omitempty" description:"if a member has no score: that on the rows that it may have been trained on (since 0.9.0)"`
+	AtMost *UpperBound `json:"at_most,omitempty" description:"if a member has no score: that on the rows that it may have been trained on"`
 
-	CountsAnyone *float64 `json:"counts_anyone,omitempty" description:"a member's mean weight without self weight, if it differs (since 0.7.0)"`
+	CountsAnyone *float64 `json:"counts_anyone,omitempty" description:"a member's mean weight without self weight, if it differs"`
 
 	AUC      *float64  `json:"auc,omitempty" description:"ROC AUC; with more than two classes, the one-vs-rest macro average"`
 	AUCRange []float64 `json:"auc_range,omitempty" description:"95% CI of the AUC; only with two classes"`

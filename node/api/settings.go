@@ -26,21 +26,21 @@ type Settings struct {
 	HandOut     *bool              `json:"hand-out,omitempty" description:"give the table to members, except for a hidden test set"`
 	Tunnel      *bool              `json:"tunnel,omitempty" description:"open a tunnel at srv.us, so that the node is reachable from the Internet"`
 	Join        *string            `json:"join,omitempty" description:"a teammate's join link or invitation; only in requests"`
-	Name        *string            `json:"name,omitempty" description:"name of the node; before 0.7.0, it changes only together with join"`
+	Name        *string            `json:"name,omitempty" description:"name of the node"`
 
-	Ignore     *[]string `json:"ignore,omitempty" description:"columns that stay in the table, but are not used as features (since 0.7.0)"`
-	With       *[]string `json:"with,omitempty" description:"all exported model files that vote here: uploads, or names from GET /settings (since 0.7.0)"`
-	NewContest *bool     `json:"new-contest,omitempty" description:"start a new competition with an empty leaderboard; only in requests (since 0.7.0)"`
-	Admin      *bool     `json:"admin,omitempty" description:"found a new team, with a new join link, as its administrator; only in requests (since 0.9.0)"`
+	Ignore     *[]string `json:"ignore,omitempty" description:"columns that stay in the table, but are not used as features"`
+	With       *[]string `json:"with,omitempty" description:"all exported model files that vote here: uploads, or names from GET /settings"`
+	NewContest *bool     `json:"new-contest,omitempty" description:"start a new competition with an empty leaderboard; only in requests"`
+	Admin      *bool     `json:"admin,omitempty" description:"found a new team, with a new join link, as its administrator; only in requests"`
 
-	Person     *string   `json:"person,omitempty" description:"the column that says whose row each is; empty means detect it (since 0.10.0)"`
-	Groups     *int      `json:"groups,omitempty" description:"the fewest rows in a shared centroid; 0 shares none (since 0.10.0)"`
-	For        *string   `json:"for,omitempty" description:"whose rows this node predicts: me, anyone, or empty to decide per row (since 0.10.0)"`
-	LabelsFrom *[]string `json:"labels-from,omitempty" description:"the members whose labelled rows count for the weights (since 0.10.0)"`
-	Weights    *[]string `json:"weights,omitempty" description:"all fixed vote weights, as NAME=WEIGHT; empty means learned ones (since 0.10.0)"`
-	Trust      *[]string `json:"trust,omitempty" description:"all trusted members (since 0.10.0)"`
+	Person     *string   `json:"person,omitempty" description:"the column that says whose row each is; empty means detect it"`
+	Groups     *int      `json:"groups,omitempty" description:"the fewest rows in a shared centroid; 0 shares none"`
+	For        *string   `json:"for,omitempty" description:"whose rows this node predicts: me, anyone, or empty to decide per row"`
+	LabelsFrom *[]string `json:"labels-from,omitempty" description:"the members whose labelled rows count for the weights"`
+	Weights    *[]string `json:"weights,omitempty" description:"all fixed vote weights, as NAME=WEIGHT; empty means learned ones"`
+	Trust      *[]string `json:"trust,omitempty" description:"all trusted members"`
 
-	SendRows *bool `json:"send-rows,omitempty" description:"let teammates' models predict the features of up to 1,000 training rows (since 0.11.0)"`
+	SendRows *bool `json:"send-rows,omitempty" description:"let teammates' models predict the features of up to 1,000 training rows"`
 }
 
 // Setup is the reply of GET and PATCH /settings. If nothing can be changed, it has only Fixed.
@@ -48,7 +48,7 @@ type Setup struct {
 	Settings Settings          `json:"settings" description:"the current settings"`
 	Fixed    string            `json:"fixed" description:"why the table and model cannot be changed from here; without values, nothing can, and all other fields are empty"`
 	Flowers  bool              `json:"flowers" description:"the model was trained on the built-in Iris data"`
-	Unnamed  bool              `json:"unnamed" description:"the node's name looks like a generated one (since 0.7.0)"`
+	Unnamed  bool              `json:"unnamed" description:"the node's name looks like a generated one"`
 	Taken    string            `json:"taken" description:"name of the teammate who handed out this node's training table"`
 	Command  string            `json:"command" description:"the caucus serve command with these settings"`
 	About    []string          `json:"about" description:"the model's description and score, as the terminal prints them"`
@@ -57,16 +57,16 @@ type Setup struct {
 	Switches map[string]string `json:"switches" description:"for each Boolean setting, what the node shares when it is on"`
 	Progress *Progress         `json:"progress,omitempty" description:"set while a change is being prepared"`
 
-	LendsAnswers bool `json:"lends_answers,omitempty" description:"the setting lend shares predictions (--answers), not the model (since 0.7.0)"`
+	LendsAnswers bool `json:"lends_answers,omitempty" description:"the setting lend shares predictions (--answers), not the model"`
 
 	Advice     []advice.Advice `json:"advice,omitempty" description:"The advice in about and notes, for clients that word it themselves."`
 	TableEdits string          `json:"table_edits,omitempty" description:"What the last change did to the handed-out table and its hidden test."`
 
-	NoteDetails []NoteDetail `json:"note_details,omitempty" description:"more about each of notes, by index (since 0.11.0)"`
+	NoteDetails []NoteDetail `json:"note_details,omitempty" description:"more about each of notes, by index"`
 
-	Values     []SettingValue `json:"values,omitempty" description:"the settings as flags, with their sources (since 0.10.0)"`
-	NotDropped []string       `json:"not_dropped,omitempty" description:"the names in drop that the table lacks (since 0.10.0)"`
-	RowOrder   string         `json:"row_order,omitempty" description:"the warning in about that consecutive rows are alike (since 0.10.0)"`
+	Values     []SettingValue `json:"values,omitempty" description:"the settings as flags, with their sources"`
+	NotDropped []string       `json:"not_dropped,omitempty" description:"the names in drop that the table lacks"`
+	RowOrder   string         `json:"row_order,omitempty" description:"the warning in about that consecutive rows are alike"`
 }
 
 // A SettingValue is one line of "caucus set".
@@ -97,7 +97,7 @@ type ModelKind struct {
 type ModelParam struct {
 	Name    string `json:"name" description:"name of the hyperparameter, as in scikit-learn"`
 	Default string `json:"default" description:"its default; empty if that depends on the table"`
-	About   string `json:"about" description:"what it does (since 0.7.0)"`
+	About   string `json:"about" description:"what it does"`
 }
 
 // Progress reports how far a change of settings has got.
@@ -125,7 +125,7 @@ type Preview struct {
 	Notes    []string     `json:"notes" description:"remarks on how the file was read"`
 	Problem  string       `json:"problem" description:"why no model can be trained with these settings; empty if one can"`
 
-	NoteDetails []NoteDetail `json:"note_details,omitempty" description:"more about each of notes, by index (since 0.11.0)"`
+	NoteDetails []NoteDetail `json:"note_details,omitempty" description:"more about each of notes, by index"`
 
 	Advice []advice.Advice `json:"advice,omitempty" description:"The advice in notes and problem, for clients that word it themselves."`
 }

@@ -1,6 +1,6 @@
 package api
 
-// TakenTable is the reply of GET /table, since 0.7.0: a preview of the training table that this node got from its teacher.
+// TakenTable is the reply of GET /table: a preview of the training table that this node got from its teacher.
 type TakenTable struct {
 	Columns []string   `json:"columns" description:"column names"`
 	Label   string     `json:"label" description:"the target column"`
@@ -17,7 +17,7 @@ type Recipe struct {
 	Drop   []string          `json:"drop" description:"columns that are removed from the table"`
 }
 
-// A Try is a model that this node has trained on a handed-out table. GET /tries lists them, since 0.7.0.
+// A Try is a model that this node has trained on a handed-out table. GET /tries lists them.
 type Try struct {
 	Number   int      `json:"number" description:"number of the submission; the first is 1"`
 	Settings Recipe   `json:"settings" description:"send these to PATCH /settings to train this model again"`
@@ -39,5 +39,5 @@ type Mark struct {
 	Reason string  `json:"reason,omitempty" description:"why there is no score"`
 	Test   string  `json:"test" description:"identifies the version of the test set"`
 
-	IsOutdated bool `json:"is_outdated,omitempty" description:"the score is from an earlier version of the test set (since 0.8.0)"`
+	IsOutdated bool `json:"is_outdated,omitempty" description:"the score is from an earlier version of the test set"`
 }

@@ -16,10 +16,10 @@ type Table struct {
 	Probabilities bool         `json:"probabilities,omitempty" description:"add a probability column for each class"`
 	Labels        []string     `json:"labels,omitempty" description:"classes that get a probability column; for later chunks of a file, pass those of the first reply"`
 	Sure          bool         `json:"sure,omitempty" description:"add a confidence column before the prediction"`
-	Exact         bool         `json:"exact,omitempty" description:"do not round probabilities; before 0.8.0, also predictions"`
+	Exact         bool         `json:"exact,omitempty" description:"do not round probabilities"`
 	Pictures      []string     `json:"pictures,omitempty" description:"each row's image in base64, if the team classifies images; the CSV cells are then only echoed"`
-	Preview       bool         `json:"preview,omitempty" description:"also return the first and the least confident rows as JSON (since 0.10.0)"`
-	OwnSpelling   bool         `json:"own_spelling,omitempty" description:"spell the Iris classes as this node's table does, also in labels (since 0.11.0)"`
+	Preview       bool         `json:"preview,omitempty" description:"also return the first and the least confident rows as JSON"`
+	OwnSpelling   bool         `json:"own_spelling,omitempty" description:"spell the Iris classes as this node's table does, also in labels"`
 	Options
 
 	// Header and Raw replace CSV, for a node with Card.ColumnarTable. Raw has raw values (see table.FormatRaw), and needs
@@ -78,10 +78,10 @@ type ScoredTable struct {
 	Missing []string    `json:"missing,omitempty" description:"names of offline teammates whose votes are missing"`
 	Noted
 	Number bool    `json:"number,omitempty" description:"the task is regression"`
-	Doubts []Doubt `json:"doubts" description:"the low-confidence rows, in the order of the table; absent before 0.3.0"`
+	Doubts []Doubt `json:"doubts" description:"the low-confidence rows, in the order of the table"`
 	Differ int     `json:"differ,omitempty" description:"number of rows whose prediction would differ without self weight"`
 
-	Preview *TablePreview `json:"preview,omitempty" description:"some rows for display, if requested (since 0.10.0)"`
+	Preview *TablePreview `json:"preview,omitempty" description:"some rows for display, if requested"`
 }
 
 // MemberSuffix is appended to a member's column name in a ScoredTable if that name is taken. For example, a member called
@@ -113,7 +113,7 @@ type TestTable struct {
 	For    string `json:"for,omitempty" enum:"me,anyone" description:"me: the rows are like this node's data, so its vote gets the full self weight; anyone: no self weight"`
 	Here   bool   `json:"here,omitempty" description:"never send the rows to peers"`
 
-	Threshold Threshold `json:"threshold,omitzero" description:"as for /consensus; it also applies to each member's probabilities (since 0.10.0)"`
+	Threshold Threshold `json:"threshold,omitzero" description:"as for /consensus; it also applies to each member's probabilities"`
 
 	Pictures []string `json:"pictures,omitempty" description:"each row's image, in base64"`
 }

@@ -83,7 +83,7 @@ func (t Threshold) MarshalJSON() ([]byte, error) {
 	return json.Marshal(t.Classes)
 }
 
-// UnmarshalJSON accepts any value, since clients of releases before 0.10.0 may send a field of this name for another purpose.
+// UnmarshalJSON accepts any value, since clients may send a field of this name for another purpose.
 func (t *Threshold) UnmarshalJSON(text []byte) error {
 	*t = Threshold{IsBalanced: strings.Trim(string(text), `"`) == balanced}
 	if !t.IsBalanced && json.Unmarshal(text, &t.Classes) != nil {

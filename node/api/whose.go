@@ -40,7 +40,7 @@ type Worth struct {
 	Text       string  `json:"text" description:"the whole result as sentences"`
 	SelfWeight float64 `json:"own_part" description:"self weight: the share of a prediction reserved for this node's vote, from 0 to 1"`
 
-	Fix *advice.Advice `json:"fix,omitempty" description:"the last sentence of advice, for clients that word it themselves (since 0.11.0)"`
+	Fix *advice.Advice `json:"fix,omitempty" description:"the last sentence of advice, for clients that word it themselves"`
 
 	// The scores are set only if the team was evaluated on enough real rows. They are not set if this node sent only the
 	// centroids of its rows, to keep the rows private.

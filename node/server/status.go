@@ -62,7 +62,7 @@ func (s *Server) stop(*gin.Context) (any, error) {
 	return api.Stopping{Status: "stopping"}, nil
 }
 
-// stopOnly has a route of its own, so that an earlier release refuses it, and does not stop its whole demo.
+// stopOnly stops this node, but not the rest of its demo. It is a route, since a node ignores an option that it does not know.
 func (s *Server) stopOnly(c *gin.Context) (any, error) {
 	if s.StopOnly == nil {
 		return s.stop(c)

@@ -36,7 +36,7 @@ func TestARemovedTeacherIsToldHowToRejoin(t *testing.T) {
 	teacher.wait(members + ` === 2 && ` + buttons + ` === 1`)
 	ana.wait(members + ` === 2 && ` + buttons + ` === 0`)
 
-	// The route still removes her, as it does for the web UI of an earlier release.
+	// The route still removes her.
 	ana.eval(`(() => {
 		const headers = { Authorization: "Bearer " + sessionStorage.getItem("password") };
 		fetch("/members", { headers }).then((reply) => reply.json()).then((team) => fetch("/members/" + team.teacher + "/remove", { method: "POST", headers }));
