@@ -136,8 +136,8 @@ func TestEnsembleFollowsQueriedNodesClassEncoding(t *testing.T) {
 			if !strings.Contains(notes, c.note) || (notes == "") != (c.note == "") {
 				t.Errorf("got %q, want %q", notes, c.note)
 			}
-			if bo := n.Members(t.Context()).Members[1]; !strings.Contains(fmt.Sprint(bo.Notes), c.note) { // where 0.3.0 looks
-				t.Errorf("the notes of bo are %q", bo.Notes)
+			if found := n.Members(t.Context()).Differences; !strings.Contains(fmt.Sprint(found), c.note) {
+				t.Errorf("the differences are %v", found)
 			}
 		})
 	}
