@@ -167,7 +167,7 @@ func healthcheckCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return checkHealth(cmd.Context(), c)
+			return c.Ready(cmd.Context())
 		},
 	}
 	cmd.Flags().StringVar(&a.node, "node", "", "`URL` of the node (default: the one started last on this machine)")

@@ -3,7 +3,6 @@ package cli
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -47,16 +46,4 @@ func restartAdvice(c *api.Client) string {
 	}
 	const text = "If a notebook or a service has started it, restart that. Otherwise run:\n  %s\n  %s"
 	return fmt.Sprintf(text, stop, resume.Restart(own.Name, ""))
-}
-
-// checkHealth returns nil if a node is ready, and not known to be too old. With --members-only, a guest gets no card.
-func checkHealth(ctx context.Context, c *api.Client) error {
-	if err := c.Ready(ctx); err != nil { // first, since a starting node holds the request for its card
-		return err
-	}
-	_, err := checkedCard(ctx, c)
-	if _, isRefused := errors.AsType[*api.Problem](err); isRefused {
-		return nil
-	}
-	return err
 }

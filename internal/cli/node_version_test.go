@@ -72,7 +72,7 @@ func TestOldNodeGetsNoRow(t *testing.T) {
 		"consensus 1", "consensus 1 --here", "consensus new.csv", "consensus new.csv --save out.csv", "consensus a/b",
 		"predict 1", "weights 1", "label 1 --answer yes", "label new.csv", "label --undo", "evaluate", "evaluate new.csv",
 		"set --here", "invite", "remove bo", "leave", "marks", "hints", "members", "monitor", "rounds", "rounds --follow",
-		"compare", "privacy", "pack team.caucus", "doctor", "healthcheck",
+		"compare", "privacy", "pack team.caucus", "doctor",
 	} {
 		t.Run(command, func(t *testing.T) {
 			out, code, requests := node.run(command)
@@ -82,7 +82,7 @@ func TestOldNodeGetsNoRow(t *testing.T) {
 			if !strings.Contains(out, "runs Caucus 0.11.0, but this command needs "+minNodeVersion) {
 				t.Errorf("the output is %q", out)
 			}
-			isCheck := func(request string) bool { return request == "GET /card" || request == "GET /readyz" }
+			isCheck := func(request string) bool { return request == "GET /card" }
 			if others := slices.DeleteFunc(requests, isCheck); len(others) > 0 {
 				t.Errorf("the node got %v", others)
 			}

@@ -55,7 +55,7 @@ func roundCells(r api.Round) []string {
 	return []string{r.Time.Local().Format(time.DateTime), r.Asked, r.Label, r.Summary}
 }
 
-// followRounds prints each round once, as it arrives. It polls.
+// followRounds prints each round once, by polling.
 func followRounds(ctx context.Context, a *asker) error {
 	c, err := a.client(ctx)
 	if err != nil {

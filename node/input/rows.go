@@ -56,7 +56,7 @@ func arrange(own ml.Card, names Names, features []api.Features) (Rows, error) {
 	lists, ownNames := false, true
 	for i := range features {
 		f := &features[i]
-		if err := r.convertLegacyNames(f, own.Columns); err != nil {
+		if err := r.convertNumberedNames(f, own.Columns); err != nil {
 			return Rows{}, err
 		}
 		for name := range f.ByName {
@@ -142,8 +142,8 @@ func (r *Rows) fill(features []api.Features) {
 	}
 }
 
-// convertLegacyNames turns values named feature0, feature1 and so on, as legacy clients send them, into a list.
-func (r *Rows) convertLegacyNames(f *api.Features, own []ml.Column) error {
+// convertNumberedNames turns values named feature0, feature1 and so on, as clients of the Flask apps send them, into a list.
+func (r *Rows) convertNumberedNames(f *api.Features, own []ml.Column) error {
 	const first = "feature0"
 	if _, ok := f.ByName[first]; !ok || slices.ContainsFunc(own, func(c ml.Column) bool { return c.Name == first }) {
 		return nil

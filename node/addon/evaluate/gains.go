@@ -21,7 +21,7 @@ import (
 )
 
 const (
-	gainsFile   = "gains.json" // in the state directory: the teammates' last reports; since format 11
+	gainsFile   = "gains.json" // in the state directory: the teammates' last reports
 	gainTimeout = 2 * time.Second
 )
 
