@@ -82,11 +82,13 @@ func (p *peer) echo(t *testing.T, to *peer, body []byte) {
 
 func TestALoneVoteTravelsInExpressFrames(t *testing.T) {
 	ana, bo := connectedPeers(t)
-	for range 3 { // the first goes through yamux
+	hasGotFrame := func(p, from *peer) bool { return p.session(from.self).rpc.express.confirmed.Load() > 0 }
+	// A message goes through yamux if it is the first, or if the writer of the one before has yet to release the connection.
+	for start := time.Now(); !hasGotFrame(ana, bo) || !hasGotFrame(bo, ana); {
+		if time.Since(start) > time.Minute {
+			t.Fatal("one side has got no express frame")
+		}
 		ana.echo(t, bo, []byte("row"))
-	}
-	if ana.session(bo.self).rpc.express.confirmed.Load() == 0 || bo.session(ana.self).rpc.express.confirmed.Load() == 0 {
-		t.Error("one side has got no express frame")
 	}
 }
 
