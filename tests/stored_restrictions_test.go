@@ -153,6 +153,17 @@ func TestStoredLocalRowsSurviveAFailedFirstStart(t *testing.T) {
 	}
 }
 
+// Mona's folder does not show whether she had CAUCUS_HERE beside --members-only.
+func TestFailedStartDoesNotDecideThatStoredRowsAreShared(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		mona := restrictedNodes[0]
+		o := restoreRestricted(t, "0.8.0", mona.name)
+		o.has(fmt.Sprint(o.Serve(mona.args(o, "--label", "nothing")...)), "nothing")
+		mona.local = mona.shared
+		mona.checkWithheld(o)
+	})
+}
+
 func TestStoredLocalRowsSurviveACrashAtEachWrite(t *testing.T) {
 	for _, n := range restrictedNodes[1:4] {
 		simulation.RunCase(t, n.name, func(t *simulation.T) {

@@ -386,7 +386,9 @@ func TestFolderOfALaterRelease(t *testing.T) {
 		o := restoreRestricted(t, "0.11.0", "mona")
 		const file = "nodes/mona/secret.json"
 		o.write(file, bytes.Replace(must(os.ReadFile(o.path(file))), []byte(`"format":4`), []byte(`"format":99`), 1))
-		o.has(fmt.Sprint(o.Serve("--name", "mona")), "was written by a newer Caucus")
+		for _, flag := range []string{"--name", "--node"} {
+			o.has(fmt.Sprint(o.Serve(flag, "mona")), "was written by a newer Caucus")
+		}
 	})
 }
 

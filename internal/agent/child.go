@@ -78,7 +78,7 @@ func (h *Host) serveChild(ctx context.Context, c Command, given node.Config) err
 		return err
 	}
 	defer folder.Close()
-	if err := migrate.Folder(folder, migrate.Start{SuggestsHere: true}); err != nil {
+	if err := migrate.Folder(folder); err != nil {
 		return err
 	}
 	root := migrate.Root(given.StateRoot)

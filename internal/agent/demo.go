@@ -216,7 +216,7 @@ func (h *Host) demoConfig(ctx context.Context, demo Demo, s demoNode, root, port
 	if config.Folder, err = config.OpenFolder(); err != nil {
 		return config, err
 	}
-	if err := migrate.Folder(config.Folder, migrate.Start{}); err != nil {
+	if err := migrate.Folder(config.Folder); err != nil {
 		return config, err
 	}
 	return config, config.Folder.Write("port", []byte(port)) // the node tries its saved port first

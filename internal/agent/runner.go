@@ -142,7 +142,8 @@ func (h *runner) start(ctx context.Context, p *plan) (err error) {
 	if h.parent.heldOut != nil {
 		config.HeldOut = h.parent.heldOut()
 	}
-	if err := migrate.Labels(h.folder, config.FormerNames()); err != nil {
+	suggestsHere := config.Here || h.isChild || p.Change.Given().Has(settings.Here)
+	if err := migrate.Labels(h.folder, migrate.Start{FormerNames: config.FormerNames(), SuggestsHere: suggestsHere}); err != nil {
 		h.node = nil
 		return err
 	}

@@ -2,19 +2,14 @@ package migrate
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
-
-	"caucus/cluster/state"
 )
 
-// Labels renames the columns of the rows that were labelled with a release up to 0.7.0. names is dataset.FormerNames, and
-// usually nil. No node may be running on the directory.
-func Labels(open *state.Folder, names map[string]string) error {
+// renameLabelColumns renames the columns of the rows that were labelled with a release up to 0.7.0.
+func renameLabelColumns(f *folder, names map[string]string) {
 	if names == nil {
-		return nil
+		return
 	}
-	f := newFolder(open.Path(""))
 	f.editLabels(func(rows []labelledRow) (isChanged bool) {
 		isStored := map[string]bool{}
 		for _, r := range rows {
@@ -32,10 +27,6 @@ func Labels(open *state.Folder, names map[string]string) error {
 		}
 		return isChanged
 	})
-	if err := f.save(open); err != nil {
-		return fmt.Errorf("renaming the columns of the labelled rows failed, and nothing is lost: %w", err)
-	}
-	return nil
 }
 
 func (r labelledRow) keyWithoutID() string {

@@ -22,7 +22,7 @@ func TestRenamedRowThatIsLabelledAgainCountsOnce(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			folder := open(t, state.Replace, t.TempDir())
 			start := func(c labels.Config) *labels.Store {
-				check(t, Labels(folder, c.FormerNames))
+				check(t, Labels(folder, Start{FormerNames: c.FormerNames}))
 				store, err := labels.Open(folder, c, slog.New(slog.DiscardHandler))
 				check(t, err)
 				return store

@@ -13,7 +13,6 @@ import (
 type folder struct {
 	state.Dir
 	secrets state.Secrets // empty if secret.json is missing or damaged
-	start   Start
 	changes []change
 }
 

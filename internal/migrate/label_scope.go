@@ -1,11 +1,56 @@
 package migrate
 
-import "caucus/internal/settings"
+import (
+	"bytes"
+
+	"caucus/internal/settings"
+)
+
+// privacyFormat is the least format number of a directory whose node has run with --here or --members-only.
+const privacyFormat = 4
 
 // scopeLabels marks each labelled row from before 0.9.0 as local or shared, by whether the node last ran with --here.
+// The environment, and notebooks before 0.10.0, did not save that setting: then the evidence is the format number. If
+// another setting may have raised that, the rows are left to scopeDoubtfulLabels. Until then they count as local.
 func scopeLabels(f *folder) {
+	last := settings.ReadLast(f)
+	saved := last.Effective.Merge(last.Privacy)
+	isOnlyCause := f.secrets.Format == privacyFormat && !last.Effective.Has(settings.MembersOnly)
+	switch {
+	case saved.Has(settings.Here):
+		f.setScope(saved.Here)
+	case f.secrets.Format < privacyFormat:
+		f.setScope(false)
+	case isOnlyCause || !last.WasServed():
+		f.setScope(true)
+	}
+}
+
+// scopeDoubtfulLabels goes by the first start that runs. One that fails, as after a typing mistake, decides nothing.
+func scopeDoubtfulLabels(f *folder, suggestsHere bool) {
+	if f.mayLackScope() {
+		f.setScope(suggestsHere)
+	}
+}
+
+// mayLackScope saves decoding all rows at each start. A node writes the scope last.
+func (f *folder) mayLackScope() bool {
+	for _, file := range labelFiles {
+		text, _ := f.read(file)
+		for line := range bytes.Lines(text) {
+			line = bytes.TrimSpace(line)
+			if !bytes.HasSuffix(line, []byte(`"scope":"team"}`)) && !bytes.HasSuffix(line, []byte(`"scope":"local"}`)) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// setScope gives a scope to the rows that have none.
+func (f *folder) setScope(isLocal bool) {
 	scope := "team"
-	if f.ranWithHere() {
+	if isLocal {
 		scope = "local"
 	}
 	f.editLabels(func(rows []labelledRow) (isChanged bool) {
@@ -17,24 +62,4 @@ func scopeLabels(f *folder) {
 		}
 		return isChanged
 	})
-}
-
-// privacyFormat is the least format number of a directory whose node has run with --here or --members-only.
-const privacyFormat = 4
-
-// ranWithHere goes by the saved setting. The environment, and notebooks before 0.10.0, saved none: then the evidence is
-// the format number, and this start.
-func (f *folder) ranWithHere() bool {
-	last := settings.ReadLast(f)
-	if saved := last.Effective.Merge(last.Privacy); saved.Has(settings.Here) {
-		return saved.Here
-	}
-	switch {
-	case f.secrets.Format < privacyFormat:
-		return false
-	case f.start.SuggestsHere || !last.WasServed():
-		return true
-	default:
-		return f.secrets.Format == privacyFormat && !last.Effective.Has(settings.MembersOnly)
-	}
 }

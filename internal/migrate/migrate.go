@@ -2,8 +2,8 @@
 // packages know only that one.
 //
 // There are two stages. [Folder] runs the steps that need only the directory, once, and then raises its format number.
-// [Peek] runs them in memory, for the directory of another node. The second stage needs the user's table, so it is tried
-// at each start: see [Task], [HiddenTest] and [Labels].
+// [Peek] runs them in memory, for the directory of another node. The second stage needs the user's table and the settings
+// of a start, so it is tried at each one: see [Task], [HiddenTest] and [Labels].
 //
 // A step goes by the content of the files, since releases up to 0.11.0 wrote the oldest format number that they could.
 // It must do nothing if it has run before, and each of its writes must leave a directory on which all steps can run
@@ -41,21 +41,13 @@ var steps = []step{
 	{apply: removeTemporaryFiles},
 }
 
-// Start is what the steps need to know about the start that opens a directory.
-type Start struct {
-	// SuggestsHere is set if the node may have run with --here without saving that: a notebook starts it, or the command
-	// line or the environment states --here, with any value.
-	SuggestsHere bool
-}
-
 // Folder migrates a state directory that has just been opened. After an error the node must not start, and a later call
 // continues.
-func Folder(open *state.Folder, start Start) error {
+func Folder(open *state.Folder) error {
 	if open.IsMigrated() {
 		return nil
 	}
 	f := newFolder(open.Path(""))
-	f.start = start
 	for _, s := range steps {
 		s.apply(f)
 	}
@@ -65,6 +57,26 @@ func Folder(open *state.Folder, start Start) error {
 	}
 	if err != nil {
 		return fmt.Errorf("upgrading the state directory failed, and nothing is lost: %w", err)
+	}
+	return nil
+}
+
+// Start describes a node whose table is read, and that is about to run.
+type Start struct {
+	FormerNames map[string]string // see dataset.FormerNames; usually nil
+
+	// SuggestsHere is set if the node may have run with --here without saving that: it runs with --here now, a notebook
+	// starts it, or the command line or the environment states --here with any value.
+	SuggestsHere bool
+}
+
+// Labels is the second stage for the labelled rows. No node may be running on the directory.
+func Labels(open *state.Folder, start Start) error {
+	f := newFolder(open.Path(""))
+	scopeDoubtfulLabels(f, start.SuggestsHere)
+	renameLabelColumns(f, start.FormerNames)
+	if err := f.save(open); err != nil {
+		return fmt.Errorf("upgrading the labelled rows failed, and nothing is lost: %w", err)
 	}
 	return nil
 }

@@ -76,7 +76,7 @@ func open(t *testing.T, disk state.Disk, path string) *state.Folder {
 func migrated(t *testing.T, path string) *state.Folder {
 	t.Helper()
 	folder := open(t, unsynced, path)
-	check(t, Folder(folder, Start{}))
+	check(t, Folder(folder))
 	return folder
 }
 
@@ -125,7 +125,7 @@ func TestInterruptedMigrationLosesNothing(t *testing.T) {
 					}
 					return unsynced(path, data)
 				}, path)
-				err := Folder(folder, Start{})
+				err := Folder(folder)
 				check(t, folder.Close())
 				if err == nil {
 					return
@@ -210,7 +210,7 @@ func TestDamagedHiddenTestIsNotTakenForNone(t *testing.T) {
 	path := copyOf(t, "0.6.0/state/nodes/teacher", files{file: "damaged"})
 	before := contentOf(t, path)
 	_, peekErr := hiddentest.Peek(Peek(path))
-	for _, err := range []error{peekErr, Folder(open(t, unsynced, path), Start{})} {
+	for _, err := range []error{peekErr, Folder(open(t, unsynced, path))} {
 		if err == nil || !strings.Contains(err.Error(), filepath.FromSlash(file)) {
 			t.Errorf("got %v", err)
 		}

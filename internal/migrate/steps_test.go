@@ -217,8 +217,11 @@ func TestRowsStayLocalIfNodeRanWithHere(t *testing.T) {
 				check(t, os.Remove(filepath.Join(path, settingsFile)))
 				check(t, os.Remove(filepath.Join(path, foundFile)))
 			}
-			folder := open(t, unsynced, path)
-			check(t, Folder(folder, Start{SuggestsHere: c.suggestsHere}))
+			folder := migrated(t, path)
+			if c.isLocal && len(openLabels(t, folder).Rows()) > 0 {
+				t.Error("a start that fails would leave the rows shared")
+			}
+			check(t, Labels(folder, Start{SuggestsHere: c.suggestsHere}))
 			for _, file := range []string{"labels.jsonl", "labels-before.jsonl"} {
 				text := contentOf(t, path)[file]
 				scopes := []int{strings.Count(text, `"scope":"team"`), strings.Count(text, `"scope":"local"`)}

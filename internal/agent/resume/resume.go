@@ -57,7 +57,7 @@ func Find(m *machine.Machine, t *terminal.Terminal, root string, request setting
 		switch l := settings.Choose(s.others, request); {
 		case l != nil && !l.Running:
 			s.Folder, err = s.machine.Disk.OpenFree(root, l.Folder)
-			l.Running = s.Folder == nil
+			l.Running = s.Folder == nil && err == nil
 			s.beside = s.beside || l.Running && l.Effective.Name == ""
 			if l.Running && (request.OnlyAdjusts || request.Node != "") {
 				err = errors.New("nothing has changed: " + s.howToChange(l, typed))
@@ -75,7 +75,7 @@ func Find(m *machine.Machine, t *terminal.Terminal, root string, request setting
 			return nil, err
 		}
 	}
-	if err := migrate.Folder(s.Folder, migrate.Start{SuggestsHere: request.Given.Has(settings.Here)}); err != nil {
+	if err := migrate.Folder(s.Folder); err != nil {
 		s.Folder.Close()
 		return nil, err
 	}
