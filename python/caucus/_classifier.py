@@ -62,7 +62,7 @@ class Classifier(Team):
         threshold: Mapping[Any, float] | str | None = None,
     ) -> None:
         super().__init__(node, for_=for_, here=here, timeout=timeout, weights=weights, live=live, quorum=quorum)
-        self.threshold = threshold
+        self.threshold = self._or_inherited("threshold", threshold)
 
     def fit(self, X, y):
         """Train nothing, and return self. It only notes how `y` encodes the classes, and predicts in that form."""

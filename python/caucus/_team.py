@@ -55,8 +55,12 @@ class Team:
         self.node, self.for_, self.here, self.timeout = node, for_, here, timeout
         self.weights = weights
         self.live = live
-        self.quorum = quorum
+        self.quorum = self._or_inherited("quorum", quorum)
         self._own = ()
+
+    def _or_inherited(self, name: str, value: Any) -> Any:
+        """Return an argument, or for None what a subclass has set under that name."""
+        return getattr(self, name) if value is None else value
 
     def _setting(self, name: str) -> Any:
         """Return a setting, or None if it is an old pickle's own attribute, such as `threshold = 0.3`."""

@@ -136,6 +136,22 @@ def test_a_quorum_turns_a_lost_member_into_an_error(share: Any, kind: Any, y: An
             team.set_params(quorum=wrong).predict(NEW)
 
 
+def test_a_subclass_may_set_quorum_and_threshold(share: Any) -> None:
+    class Strict(caucus.Classifier):
+        quorum = 2
+
+    class Balanced(caucus.Classifier):
+        def __init__(self, node: Any) -> None:
+            self.threshold = "balanced"
+            super().__init__(node)
+
+    ana = share(LogisticRegression().fit(X[NUMBERS], CHURN), X[NUMBERS], CHURN)
+    with pytest.raises(RuntimeError, match="the quorum is 2"):
+        clone(Strict(ana)).predict(NEW[NUMBERS])
+    expected = list(caucus.Classifier(ana, threshold="balanced").predict(NEW[NUMBERS]))
+    assert list(Balanced(ana).predict(NEW[NUMBERS])) == expected != list(caucus.Classifier(ana).predict(NEW[NUMBERS]))
+
+
 @pytest.mark.parametrize("y", [CHURN, X.city, PRICE], ids=["integers", "strings", "regression"])
 def test_no_rows_give_the_usual_type_and_width(share: Any, y: Any) -> None:
     kind, model = (caucus.Regressor, LinearRegression()) if y is PRICE else (caucus.Classifier, LogisticRegression())
