@@ -111,7 +111,7 @@ func advise(f cluster.Finder, link identity.Link, err error) error {
 		return fmt.Errorf("%w.%s", err, KeepsTrying)
 	}
 	if incompatible, ok := errors.AsType[session.VersionError](err); ok {
-		return joinError{incompatible.Error(), err}
+		return joinError{incompatible.Error() + ".", err}
 	}
 	if f.Machine.IsLocal(link.URL) {
 		return fmt.Errorf("%w. Is that node running? %w.%s", err, advice.UseUpstream, KeepsTrying)

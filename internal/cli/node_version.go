@@ -5,11 +5,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"caucus"
-	"caucus/internal/agent/resume"
 	"caucus/node/api"
-	"caucus/node/api/shell"
 )
 
 // minNodeVersion is the oldest version of a node that commands work with. An older node would silently ignore options
@@ -40,10 +39,10 @@ func restartAdvice(c *api.Client) string {
 		return "Its owner must upgrade Caucus on that machine, and restart the node"
 	}
 	own := running[i]
-	stop := programName() + " stop " + shell.Quote(own.Name)
-	if own.IsDemo {
-		return fmt.Sprintf("Restart the demo, with the same flags as before:\n  %s\n  %s up", stop, programName())
+	// Only the same start repeats restrictions from the environment, which are not saved.
+	const again = "Start it again in the same way, with the same CAUCUS_ variables"
+	if own.Folder == "" { // see stop
+		return "Press Ctrl-C in its terminal. " + again
 	}
-	const text = "If a notebook or a service has started it, restart that. Otherwise run:\n  %s\n  %s"
-	return fmt.Sprintf(text, stop, resume.Restart(own.Name, ""))
+	return fmt.Sprintf("Stop it with \"%s stop %s\". %s", programName(), strings.TrimPrefix(own.URL, "http://"), again)
 }

@@ -111,13 +111,14 @@ func TestNodeVersionIsCheckedOnce(t *testing.T) {
 }
 
 func TestOldNodeErrorSaysHowToRestart(t *testing.T) {
+	const again = "Start it again in the same way, with the same CAUCUS_ variables\n"
 	for name, c := range map[string]struct {
 		own  *api.Running
 		want string
 	}{
-		"own node":        {&api.Running{}, "\n  caucus stop ana\n  caucus serve --node ana\n"},
-		"demo":            {&api.Running{IsDemo: true}, "\n  caucus stop ana\n  caucus up\n"},
-		"somebody else's": {nil, "Its owner must upgrade Caucus on that machine, and restart the node\n"},
+		"own node":         {&api.Running{Folder: "ana"}, `Stop it with "caucus stop ADDRESS". ` + again},
+		"no route to stop": {&api.Running{}, "Press Ctrl-C in its terminal. " + again},
+		"somebody else's":  {nil, "Its owner must upgrade Caucus on that machine, and restart the node\n"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			node := newStandIn(t, "0.11.0")
@@ -126,7 +127,8 @@ func TestOldNodeErrorSaysHowToRestart(t *testing.T) {
 				node.register(t, *c.own)
 				name = "ana"
 			}
-			if out, _, _ := node.run("consensus 1 --node " + name); !strings.HasSuffix(out, c.want) {
+			want := strings.Replace(c.want, "ADDRESS", strings.TrimPrefix(node.url, "http://"), 1)
+			if out, _, _ := node.run("consensus 1 --node " + name); !strings.HasSuffix(out, want) {
 				t.Errorf("the output is %q", out)
 			}
 		})

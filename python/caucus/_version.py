@@ -1,7 +1,6 @@
 """Refuses a node or a binary that is too old for this package."""
 
 import re
-import shlex
 import urllib.parse
 from typing import Any
 
@@ -16,10 +15,10 @@ def check_node(url: str, card: dict[str, Any], is_own: bool) -> None:
     """Check the node with this reply to GET /card. is_own says that the user runs it on this machine."""
     advice = "Its owner must upgrade Caucus on that machine, and restart the node"
     if is_own:
+        # Only the same start repeats restrictions from the environment, which are not saved.
         advice = (
-            "Upgrade Caucus. If a notebook, a service or caucus up has started the node, restart that. Otherwise run:\n"
-            f"  caucus stop {urllib.parse.urlsplit(url).netloc}\n"
-            f"  caucus serve --node {shlex.quote(card.get('name', 'NAME'))}"
+            f'Upgrade Caucus, and stop the node with "caucus stop {urllib.parse.urlsplit(url).netloc}". '
+            "Start it again in the same way, with the same CAUCUS_ variables"
         )
     _check(card.get("version", ""), f"the node at {url} runs", advice)
 

@@ -62,7 +62,7 @@ def test_an_old_node_gets_no_row(stand_in: Any) -> None:
 
 
 def test_the_owner_learns_how_to_restart(stand_in: Any) -> None:
-    commands = f"caucus stop 127.0.0.1:{stand_in.server_port}\n  caucus serve --node ana"
+    commands = f"caucus stop 127.0.0.1:{stand_in.server_port}.*the same CAUCUS_ variables"
     with pytest.raises(RuntimeError, match=commands):
         caucus.Node(stand_in.url, "secret").members
 
