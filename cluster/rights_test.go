@@ -4,13 +4,17 @@ package cluster_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
+	"caucus/internal/migrate"
 	"caucus/tests/simulation"
 )
 
@@ -127,11 +131,30 @@ func TestWhomARemovalKeeps(t *testing.T) {
 			if err := os.WriteFile(path, text, 0o600); err != nil {
 				r.t.Fatal(err)
 			}
+			r.migrateFrom(10, "ana")
 			r.wake("ana")
 			r.expectKeepable("ana", "flo")
 		},
 	} {
 		simulation.RunCase(t, name, func(t *simulation.T) { test(newRoster(t, "bo cy di eve")) })
+	}
+}
+
+// migrateFrom migrates the folder of a stopped node, as if it had an older format.
+func (r roster) migrateFrom(format int, name string) {
+	path := r.nodes[name].folder.Path("secret.json")
+	text, _ := os.ReadFile(path)
+	text = regexp.MustCompile(`"format":\d+`).ReplaceAll(text, fmt.Appendf(nil, `"format":%d`, format))
+	if err := os.WriteFile(path, text, 0o600); err != nil {
+		r.t.Fatal(err)
+	}
+	folder, err := state.OpenFolder(r.root, name)
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	defer folder.Close()
+	if err := migrate.Folder(folder); err != nil {
+		r.t.Fatal(err)
 	}
 }
 

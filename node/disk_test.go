@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
@@ -105,6 +106,13 @@ func testEachFailedStateWriteIsReported(t *simulation.T) {
 	ana.Close()
 	for _, path := range written(good) {
 		root, out := t.TempDir(), &told{}
+		folder, err := state.OpenFolder(filepath.Join(root, "nodes"), "ana") // or the blocked one would count as old
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := cmp.Or(folder.Close(), os.RemoveAll(filepath.Join(root, path))); err != nil {
+			t.Fatal(err)
+		}
 		block(t, filepath.Join(root, path), filepath.Join(good, path))
 		n := aDay(t, root, ben, out)
 		if n != nil && !strings.HasPrefix(consensus(n, "petal_length=1.4&petal_width=0.2")(), "setosa") {
