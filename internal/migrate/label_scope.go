@@ -36,7 +36,7 @@ func scopeDoubtfulLabels(f *folder, suggestsHere bool) {
 // mayLackScope saves decoding all rows at each start. A node writes the scope last.
 func (f *folder) mayLackScope() bool {
 	for _, file := range labelFiles {
-		text, _ := f.read(file)
+		text, _ := f.ReadFile(file) // package labels reports the error
 		for line := range bytes.Lines(text) {
 			line = bytes.TrimSpace(line)
 			if !bytes.HasSuffix(line, []byte(`"scope":"team"}`)) && !bytes.HasSuffix(line, []byte(`"scope":"local"}`)) {

@@ -31,7 +31,9 @@ func (s *Store) replaceWithUndo(own []Packed) error {
 		_ = s.folder.Remove(stagedFile)
 		return err
 	}
-	_ = s.folder.Move(stagedFile, undoFile)
+	if err := s.folder.Move(stagedFile, undoFile); err != nil {
+		s.log.Warn("saving the undo point failed; will retry before the next change", "error", err)
+	}
 	return nil
 }
 
