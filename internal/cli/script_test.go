@@ -226,6 +226,10 @@ func eventually(ts *testscript.TestScript, _ bool, args []string) {
 	if onlyLast {
 		args = args[1:]
 	}
+	lastOutput := "stdout"
+	if len(args) == 2 {
+		lastOutput = args[1]
+	}
 	pause := 50 * time.Millisecond
 	const patience = 4 * time.Minute // eight nodes train in turn, under the race detector, beside all other tests
 	for deadline := time.Now().Add(patience); time.Now().Before(deadline); time.Sleep(pause) {
@@ -248,7 +252,7 @@ func eventually(ts *testscript.TestScript, _ bool, args []string) {
 			return
 		}
 	}
-	ts.Fatalf("%q never came", args[0])
+	ts.Fatalf("%q never came. The last output was:\n%s", args[0], ts.ReadFile(lastOutput))
 }
 
 // keep NAME REGEXP: put the group of the expression, in what the last command printed, into a variable.
