@@ -56,7 +56,6 @@ class Team:
         self.weights = weights
         self.live = live
         self.quorum = self._or_inherited("quorum", quorum)
-        self._own = ()
 
     def _or_inherited(self, name: str, value: Any) -> Any:
         """Return an argument, or for None what a subclass has set under that name."""
@@ -235,7 +234,7 @@ class Team:
         state = dict(vars(self))
         if isinstance(state.get("node"), str) and "#" in self.node:  # a link with a secret, which a Node withholds
             state["node"] = Node(self.node)
-        return state
+        return {"_own": (), **state}  # see __setstate__
 
     def __setstate__(self, state: dict[str, Any]) -> None:
         vars(self).update(state)

@@ -22,8 +22,8 @@ def node() -> Iterator[Any]:
 def unpickled(**attributes: Any) -> Any:
     """Load the pickle of a classifier that has only these attributes."""
     old = caucus.Classifier.__new__(caucus.Classifier)
-    vars(old).update(attributes)
-    return pickle.loads(pickle.dumps(old))
+    old.__setstate__(attributes)  # as pickle.loads does; pickle.dumps would write today's state
+    return old
 
 
 def test_own_quorum_and_threshold_are_kept_and_not_used(node: Any) -> None:
