@@ -25,10 +25,17 @@ var themes = []theme{
 	(*writer).takeTurns, (*writer).mail, (*writer).sendRows,
 }
 
+// plantedSeed is the first seed of a scenario with planted secrets. Every twelfth is one.
+const plantedSeed = 9
+
 // generate returns the scenario of a seed.
 func generate(seed uint64) string {
 	w := &writer{Rand: rand.New(rand.NewPCG(seed, 0))}
 	w.people, w.inClass = []string{"ana", "bo", "cy", "di", "ed", "flo"}[:3+w.IntN(2)*w.IntN(4)], w.chance(0.35)
+	if seed%12 == plantedSeed {
+		w.generatePlanted()
+		return w.text.String()
+	}
 	if seed%6 == 4 {
 		w.generateRights()
 		return w.text.String()

@@ -102,6 +102,10 @@ type person struct {
 
 // play plays a scenario, and fails the test at the first rule that is broken. It ends each scenario with a calm minute.
 func play(t *testing.T, text string) {
+	if steps := parse(text); len(steps) > 0 && steps[0].verb == "plant" {
+		playPlanted(t, steps)
+		return
+	}
 	simulation.Run(t, func(t *simulation.T) {
 		s := &scenario{t: t, meetings: map[[2]*person]meeting{}, firstTags: map[string]string{}}
 		start := time.Now()
