@@ -23,6 +23,8 @@ type Card struct {
 	Tested int    `json:"tested,omitempty" description:"number of validation rows; related rows, such as one patient's visits, count as one"`
 	Later  *Later `json:"later,omitempty" description:"score in a time-based split, if clearly worse than the ordinary score"`
 
+	ConsecutiveFolds bool `json:"consecutive_folds,omitempty" description:"the rows are in time order, so each validation fold has consecutive rows; absent for random folds"`
+
 	Facts *Facts `json:"facts,omitempty" description:"diagnostics measured during training"`
 
 	// LeftOut has the positions of the training file's columns that the model does not use, counted without the label
@@ -68,6 +70,8 @@ type Column struct {
 	// Uses maps each text in Values and Unknown to its number of training rows, or of stated persons. It is never sent to other nodes, and is nil
 	// if the training table is not known.
 	Uses map[string]int `json:"uses,omitempty" description:"number of training rows for each text in values and unknown; only for the node's owner"`
+
+	Bigrams bool `json:"bigrams,omitempty" description:"free text: scripts without spaces are split into character bigrams"`
 
 	Picture bool `json:"picture,omitempty" description:"one dimension of an image embedding; with text, the image file"`
 

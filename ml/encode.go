@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"strings"
-	"unicode"
 
 	"caucus/ml/table"
 )
@@ -87,7 +86,7 @@ func (e *Encoder) Encode(row Row) (x []float64, words []string, problem string) 
 		}
 		c := &e.columns[i]
 		if c.IsFreeText() {
-			words = append(words, splitWords(v.String())...)
+			words = append(words, c.tokens(v.String())...)
 			known = known || len(words) > 0
 			continue
 		}
@@ -174,9 +173,4 @@ func (e *Encoder) category(column int, v Value) (float64, bool) {
 		}
 	}
 	return 0, false
-}
-
-// splitWords splits a text into lower-case words.
-func splitWords(s string) []string {
-	return strings.FieldsFunc(strings.ToLower(s), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 }

@@ -14,6 +14,7 @@ func describe(c *table.Column, free bool) ml.Column {
 	column := ml.Column{Name: c.Name, Text: c.Form.Text, Date: c.Form.Date, Form: c.Form, Empty: 2*known(c) < c.Len()}
 	column.Form.Text, column.Form.Date = false, "" // ml.Column has its own fields for these two
 	if column.Text {
+		column.Bigrams = free && hasUnspacedText(c)
 		if !free {
 			column.Values, column.Uses, column.Hidden = categories(c)
 		}

@@ -1,8 +1,10 @@
 package dataset
 
 import (
+	"slices"
 	"strings"
 
+	"caucus/ml"
 	"caucus/ml/table"
 )
 
@@ -14,17 +16,22 @@ func isVaried(c *table.Column) bool {
 
 // meanWords returns how many words a text has on average.
 func meanWords(c *table.Column) float64 {
-	words := 0
+	words := 0.0
 	for _, s := range c.Words {
-		words += len(strings.Fields(s))
+		words += ml.CountWords(s)
 	}
-	return float64(words) / float64(len(c.Words))
+	return words / float64(len(c.Words))
+}
+
+// hasUnspacedText reports whether some cell has a script without spaces between words.
+func hasUnspacedText(c *table.Column) bool {
+	return slices.ContainsFunc(c.Words, func(s string) bool { return strings.ContainsFunc(s, ml.IsUnspaced) })
 }
 
 // isList reports whether the cells are lists of tags, such as Action|Comedy. Such a column is treated as free text.
 func isList(c *table.Column) bool {
 	words := c.Words[:min(len(c.Words), 1000)]
-	for _, mark := range []string{"|", ";", ","} {
+	for _, mark := range []string{"|", ";", ",", "、", "，", "；", "｜", "،", "؛"} {
 		items, all := map[string]bool{}, 0
 		for _, s := range words {
 			for item := range strings.SplitSeq(s, mark) {
