@@ -16,6 +16,7 @@ from ._lend import NotLentError
 
 MOST_SIDE, MOST_PICTURES = 1024, 16
 MOST_BYTES = 700_000  # in base64, a node takes that without its password
+NEEDS_ROWS = "pass the training rows as X: caucus.share(model, X, y)"
 BY_NAME = (
     "The model returns a number, and its classes are numbers too, so 1 is read as the class 1. "
     "If it means labels[1], return that, or pass the folder of its images as X"
@@ -27,6 +28,11 @@ def are_pictures(X: Any) -> bool:
     return X is None or isinstance(X, (str, os.PathLike))
 
 
+def _takes_tables(model: Any) -> bool:
+    """Report whether a model states the columns that it was fitted on: scikit-learn's API, CatBoost, or a Booster."""
+    return any(hasattr(model, name) for name in ("n_features_in_", "feature_names_", "save_raw", "num_feature"))
+
+
 class PictureModel:
     """A model that takes a PIL image. It stands in for a Model. The node reads its folder, and finds its labels."""
 
@@ -35,7 +41,14 @@ class PictureModel:
     doubt = ""
 
     def __init__(self, model: Any, folder: Any, labels: Any, **for_tables: Any) -> None:
-        from PIL import Image
+        if folder is None and _takes_tables(model):
+            raise ValueError(NEEDS_ROWS)
+        try:
+            from PIL import Image
+        except ImportError as e:
+            if folder is None:
+                raise ValueError(f"{NEEDS_ROWS}. A model for images needs Pillow instead") from e
+            raise
 
         for name in (name for name, value in for_tables.items() if value is not None):
             raise ValueError(f"{name} is for tables: leave it out, or pass the training rows as X")
@@ -47,8 +60,10 @@ class PictureModel:
         try:
             said = self.ask(made_up)
         except Exception as e:  # models raise what they like
-            advice = "Share a function that takes a PIL image of any size. For a table, pass its rows as X"
-            raise ValueError(f"the model fails on an image: {e}. {advice}") from e
+            advice = "a function that takes a PIL image of any size"
+            if folder is None:
+                raise ValueError(f"{NEEDS_ROWS}. Without X, share {advice}. This model fails on one: {e}") from e
+            raise ValueError(f"the model fails on an image: {e}. Share {advice}") from e
         if labels is None:
             labels = list(said) if isinstance(said, dict) and not folder else []
             names, classes = labels, labels
