@@ -43,7 +43,7 @@ func TestRealWorldCellFormatsAreParsed(t *testing.T) {
 		{"part-with-row-numbers", "[13]", 0, "Not used as features: column1 (row numbers)."},
 		{"few-rows-with-id", "[12]", 0, "Not used as features: id (unique in nearly every row)."},
 		{"list-in-a-cell", "[beans|nuts|salt|flour 3]", 0.95, ""},
-		{"polish-from-excel", "[Gdynia 6.7]", 0.8, "not UTF-8"},
+		{"polish", "[Gdynia 6.7]", 0.8, ""},
 	} {
 		table := open(t, test.file)
 		if got := fmt.Sprint(table.Row(0)); got != test.row {

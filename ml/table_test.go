@@ -70,7 +70,7 @@ func TestReadParsesCellTypes(t *testing.T) {
 		{"type after many rows", strings.Repeat("1|", 50) + "abc|abc", strings.Repeat("1 ", 50) + "abc abc"},
 		{"dates", "1970-01-02|1970-02-01|NA", "1 31 "},
 		{"dates with the day first", "2/1/1970|31/1/1970", "1 30"},
-		{"Latin-1", "Caf\xe9|Bar|Bar|Caf\xe9", "Café Bar Bar Café"},
+		{"accents", "Café|Bar|Bar|Cafe\u0301", "Café Bar Bar Café"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			file := "cell,label\n"

@@ -3,12 +3,12 @@ package node
 import (
 	"context"
 	"net"
-	"os"
 	"strings"
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/cluster/machine"
+	"caucus/internal/textfile"
 	"caucus/node/api"
 )
 
@@ -33,7 +33,7 @@ func (c Config) finder(ownURL string) cluster.Finder {
 
 // currentToken rereads the token file. While that is unreadable, the token from the start counts.
 func (c Config) currentToken() *identity.Token {
-	text, _ := os.ReadFile(c.TokenFile) // an error leaves the text empty, which is no token
+	text, _ := textfile.Read(c.TokenFile) // an error leaves the text empty, which is no token
 	if token, err := identity.ParseToken(strings.TrimSpace(string(text))); err == nil {
 		return &token
 	}

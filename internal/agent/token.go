@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"caucus/cluster/identity"
+	"caucus/internal/textfile"
 	"caucus/node"
 )
 
@@ -31,10 +32,10 @@ func useTokenFile(c *node.Config, path string) (err error) {
 
 // readToken reads the team token that several nodes share. The first node to start creates the file.
 func readToken(path string) (identity.Token, error) {
-	text, err := os.ReadFile(path)
+	text, err := textfile.Read(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		if err = makeToken(path); err == nil {
-			text, err = os.ReadFile(path)
+			text, err = textfile.Read(path)
 		}
 	}
 	if err != nil {

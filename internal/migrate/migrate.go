@@ -39,6 +39,7 @@ var steps = []step{
 	{apply: invertNameBindings},
 	{apply: addAuditVerdicts},
 	{apply: removeTemporaryFiles},
+	{apply: convertUploads},
 }
 
 // Folder migrates a state directory that has just been opened. After an error the node must not start, and a later call

@@ -165,6 +165,12 @@ var stepCases = []struct {
 		want:  `{"card":2264673478,"trust":{"muted":["eli"],"power":1.25,"verdicts":{"eli":{}}}}`,
 	},
 	{
+		name: "an upload in Windows-1252 becomes UTF-8", fixture: "0.3.0/state/nodes/ana",
+		edits: files{"files/towns.csv": "town,size\nK\xf6ln,5\n"},
+		read:  fromFile("files/towns.csv"),
+		want:  "\ufefftown,size\nKöln,5\n",
+	},
+	{
 		name: "half-written files are deleted", fixture: "0.3.0/state/nodes/ana",
 		edits: files{"labels.jsonl.1234567890": "private", "notes.2026": "the user's own"},
 		read: func(_ *testing.T, f *state.Folder) any {

@@ -3,7 +3,6 @@ package settings
 import (
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/goccy/go-yaml/parser"
 
 	"caucus/cluster/state"
+	"caucus/internal/textfile"
 )
 
 // An Entry is one setting of a file.
@@ -22,7 +22,7 @@ type Entry struct {
 
 // ReadFile reads a YAML file with one "name: value" on each line.
 func ReadFile(path string) (map[string]Entry, error) {
-	text, err := os.ReadFile(path)
+	text, err := textfile.Read(path)
 	if err != nil {
 		return nil, err
 	}

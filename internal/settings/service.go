@@ -3,9 +3,10 @@ package settings
 import (
 	"fmt"
 	"log/slog"
-	"os"
 	"regexp"
 	"strings"
+
+	"caucus/internal/textfile"
 )
 
 // Values of --log-format.
@@ -38,7 +39,7 @@ func (s Settings) MetricsToken() (string, error) {
 	if s.MetricsTokenFile == "" {
 		return "", nil
 	}
-	text, err := os.ReadFile(s.MetricsTokenFile)
+	text, err := textfile.Read(s.MetricsTokenFile)
 	if err != nil {
 		return "", fmt.Errorf("--metrics-token-file: %w", err)
 	}

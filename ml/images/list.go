@@ -199,5 +199,6 @@ func Names(files []File, columns int) string {
 	}
 	var text strings.Builder
 	_ = csv.NewWriter(&text).WriteAll(lines) // writes to a Builder cannot fail
-	return text.String()
+
+	return strings.ToValidUTF8(text.String(), "\ufffd") // on Linux, a file's name may have any bytes
 }

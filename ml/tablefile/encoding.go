@@ -8,12 +8,8 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"unicode/utf8"
 
-	"golang.org/x/text/encoding/charmap"
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
-	"golang.org/x/text/unicode/norm"
+	"caucus/internal/textfile"
 )
 
 // unpack returns a reader for the file's content, and decompresses it if it is gzip.
@@ -56,27 +52,30 @@ func (z *limitedGzip) Read(b []byte) (int, error) {
 	return z.unpacked.Read(b)
 }
 
-// decode converts UTF-16 to UTF-8, drops a byte order mark and converts \r line endings. It rejects binary files and HTML.
-func decode(in *bufio.Reader) (io.Reader, error) {
-	start, _ := in.Peek(4096)
-	if bytes.HasPrefix(start, []byte("\xff\xfe")) || bytes.HasPrefix(start, []byte("\xfe\xff")) {
-		in = bufio.NewReader(transform.NewReader(in, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder()))
-		return withNewlines(in), nil
-	}
-	if bytes.HasPrefix(start, []byte("\xef\xbb\xbf")) {
-		_, err := in.Discard(3)
-		return withNewlines(in), err
-	}
-	trimmed := bytes.ToLower(bytes.TrimSpace(start))
+// decode returns the text of a file, with \n for bare \r line endings. It rejects binary files and HTML.
+func decode(file *bufio.Reader) (io.Reader, error) {
+	raw, _ := file.Peek(4096)
 	switch {
-	case bytes.HasPrefix(start, []byte("\xd0\xcf\x11\xe0")):
+	case bytes.HasPrefix(raw, []byte("\xd0\xcf\x11\xe0")):
 		return nil, errors.New("this is an old or password-protected spreadsheet: save it as .xlsx or CSV")
-	case bytes.HasPrefix(trimmed, []byte("<!doctype")), bytes.HasPrefix(trimmed, []byte("<html")):
-		return nil, errors.New("this is a web page, not the table itself: look for a download or raw button on the page")
-	case bytes.IndexByte(start, 0) >= 0:
+	case bytes.IndexByte(raw, 0) >= 0 && !hasBOM(file): // UTF-16 has zero bytes, too
 		return nil, errors.New("this is not a text file: save the table as CSV")
 	}
-	return withNewlines(in), nil
+	text := bufio.NewReader(textfile.NewReader(file))
+	start, _ := text.Peek(4096)
+	start = bytes.ToLower(bytes.TrimSpace(start))
+	if bytes.HasPrefix(start, []byte("<!doctype")) || bytes.HasPrefix(start, []byte("<html")) {
+		return nil, errors.New("this is a web page, not the table itself: look for a download or raw button on the page")
+	}
+	return withNewlines(text), nil
+}
+
+func hasBOM(file *bufio.Reader) bool {
+	return begins(file, "\ufeff") || begins(file, "\xff\xfe") || begins(file, "\xfe\xff")
+}
+
+func notUTF8(line int) error {
+	return fmt.Errorf(`line %d is not UTF-8. In Excel, save the file as "CSV UTF-8", or use the .xlsx workbook itself`, line)
 }
 
 // withNewlines converts the line ends of classic Mac OS, which are a bare \r.
@@ -85,14 +84,4 @@ func withNewlines(in *bufio.Reader) io.Reader {
 		return macLines{in}
 	}
 	return in
-}
-
-// toUTF8 decodes invalid UTF-8 as Windows-1252, which most Windows programs write. It normalises valid UTF-8 to NFC,
-// because some programs write a letter and its accent as two characters.
-func toUTF8(s string) (text string, wasUTF8 bool) {
-	if !utf8.ValidString(s) {
-		s, _ = charmap.Windows1252.NewDecoder().String(s)
-		return s, false
-	}
-	return norm.NFC.String(s), true
 }

@@ -3,14 +3,18 @@ package tablefile
 import (
 	"bufio"
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"slices"
 	"strings"
 
+	"golang.org/x/text/unicode/norm"
+
 	"caucus/internal/advice"
 	"caucus/internal/phrase"
+	"caucus/internal/textfile"
 	"caucus/ml/table"
 )
 
@@ -76,7 +80,7 @@ func (e RowError) Error() string { return string(e) }
 
 func rowError(format string, a ...any) error { return RowError(fmt.Sprintf(format, a...)) }
 
-// Open detects a file's encoding, separator and header, and skips lines that are not data.
+// Open detects a file's format, separator and header, and skips lines that are not data.
 func Open(r io.Reader, o Layout) (*Reader, error) {
 	t := &Reader{layout: o, file: &counter{Reader: r}, separator: ','}
 	if err := t.open(r); err != nil {
@@ -116,7 +120,7 @@ func (t *Reader) open(file io.Reader) error {
 		}
 		return errRemoteParquet
 	}
-	t.needsBOM = begins(in, "\xef\xbb") || begins(in, "\xff\xfe") || begins(in, "\xfe\xff")
+	t.needsBOM = hasBOM(in)
 	return t.openText(in)
 }
 
@@ -131,7 +135,10 @@ func (t *Reader) openText(in *bufio.Reader) error {
 		return err
 	}
 	rows := newTextRows(text)
-	start, _ := rows.buffer.Peek(64 << 10)
+	start, err := rows.buffer.Peek(64 << 10)
+	if errors.Is(err, textfile.ErrNotUTF8) { // the lines above it may be too few to detect the layout
+		return notUTF8(1 + bytes.Count(start, []byte("\n")))
+	}
 	if jsonStart.Match(start) {
 		return t.openJSON(rows, bytes.ContainsRune(start, '\n'))
 	}
@@ -248,15 +255,9 @@ func (t *Reader) read() row {
 		t.layout.Progress(min(1, part))
 	}
 	for i, cell := range r.cells {
-		if table.IsASCII(cell) {
-			continue
+		if !table.IsASCII(cell) {
+			r.cells[i] = norm.NFC.String(cell) // some programs write a letter and its accent as two characters
 		}
-		text, wasUTF8 := toUTF8(cell)
-		if !wasUTF8 && !t.needsBOM {
-			t.needsBOM = true
-			t.note("This file is not UTF-8, and was read as Windows-1252: one cell is %.60q. If that looks wrong, save the file as CSV UTF-8.", text)
-		}
-		r.cells[i] = text
 	}
 	return r
 }

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"caucus/internal/textfile"
 )
 
 // A row is one line of the file, or several if a cell in quotes has line breaks.
@@ -59,7 +61,7 @@ func (r *textRows) next() row {
 
 var errLongRow = errors.New("a line is longer than 4 MB")
 
-// readLine returns the next line without its end.
+// readLine returns the next line without its end, and without the byte order mark of a file that cat has appended.
 func (r *textRows) readLine() (string, error) {
 	var line strings.Builder
 	for {
@@ -70,7 +72,9 @@ func (r *textRows) readLine() (string, error) {
 			return "", errLongRow
 		case err == nil, err == io.EOF && line.Len() > 0:
 			r.line++
-			return strings.TrimRight(line.String(), "\r\n"), nil
+			return strings.TrimRight(strings.TrimPrefix(line.String(), "\ufeff"), "\r\n"), nil
+		case errors.Is(err, textfile.ErrNotUTF8):
+			return "", notUTF8(r.line + 1)
 		case err == io.EOF, err == errLargeGzip:
 			return "", err
 		case err != bufio.ErrBufferFull:

@@ -71,8 +71,7 @@ func (t *Reader) openParquet(file *os.File, parts []string) error {
 		if strings.HasPrefix(c.Name, "__index_level_") { // an unnamed pandas index
 			c.Name = ""
 		}
-		name, _ := toUTF8(c.Name)
-		header = append(header, name)
+		header = append(header, c.Name)
 	}
 	t.source = rows
 	t.layout.Clean = true

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"caucus/internal/terminal"
+	"caucus/internal/textfile"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/images"
@@ -162,7 +163,7 @@ func (l Loader) openServer(ctx context.Context, m Spec, o upstream.Options, t *d
 	if m.LLM != "" {
 		key := os.Getenv("OPENAI_API_KEY")
 		if m.LLMKeyFile != "" {
-			b, err := os.ReadFile(m.LLMKeyFile)
+			b, err := textfile.Read(m.LLMKeyFile)
 			if err != nil {
 				return nil, err
 			}

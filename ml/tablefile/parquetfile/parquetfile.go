@@ -69,7 +69,7 @@ func open(file *os.File, names []string, layout tablefile.Layout) (_ tablefile.P
 func (p *parquetTable) Columns() (columns []tablefile.ParquetColumn) {
 	for _, c := range p.columns {
 		columns = append(columns, tablefile.ParquetColumn{
-			Name:         c.name,
+			Name:         textOrHex(c.name),
 			IsNested:     c.stored != nil && !c.isFlat(),
 			IsTimestamp:  c.isTimestamp,
 			IsRangeIndex: c.isRange,

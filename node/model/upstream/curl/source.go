@@ -15,8 +15,7 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
+	"caucus/internal/textfile"
 )
 
 const maxCommand = 1 << 20 // bytes
@@ -32,11 +31,14 @@ func Load(source string) (string, error) {
 		return "", fmt.Errorf("%w. After @, name a file that has your app's curl command or URL", err)
 	}
 	defer file.Close()
-	decoder := unicode.BOMOverride(transform.Nop) // PowerShell writes UTF-16
-	text, err := io.ReadAll(io.LimitReader(transform.NewReader(file, decoder), maxCommand+1))
-	if err == nil && len(text) > maxCommand {
-		err = fmt.Errorf("%s is larger than 1 MiB, so it is no curl command", path)
+	content, err := io.ReadAll(io.LimitReader(file, maxCommand+1))
+	if err != nil {
+		return "", err
 	}
+	if len(content) > maxCommand {
+		return "", fmt.Errorf("%s is larger than 1 MiB, so it is no curl command", path)
+	}
+	text, err := textfile.Decode(path, content)
 	return strings.TrimSpace(string(text)), err
 }
 

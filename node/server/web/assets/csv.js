@@ -68,15 +68,16 @@ export async function read(file) {
   return { csv: await decode(file) }; // the node reads each piece on its own
 }
 
-/** decode returns the text of a file. Excel often writes neither UTF-8 nor says what it wrote. */
+/** decode returns the text of a file in UTF-8, or in UTF-16 with a byte order mark. It refuses any other. */
 async function decode(file) {
   const bytes = new Uint8Array(await file.arrayBuffer());
-  const wide = bytes[0] === 0xff && bytes[1] === 0xfe;
+  const encoding = { "255,254": "utf-16le", "254,255": "utf-16be" }[bytes.subarray(0, 2).join()] ?? "utf-8";
   let text;
   try {
-    text = new TextDecoder(wide ? "utf-16le" : "utf-8", { fatal: true }).decode(bytes);
+    text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {
-    text = new TextDecoder("windows-1252").decode(bytes);
+    const [valid] = new TextDecoder(encoding).decode(bytes).split("\ufffd", 1);
+    throw new Error(`Line ${valid.split(/\r\n?|\n/).length} is not UTF-8. In Excel, save the file as "CSV UTF-8".`);
   }
   return text.includes("\n") ? text : text.replaceAll("\r", "\n"); // of an old Mac program
 }
