@@ -176,7 +176,7 @@ func (n *notebook) complete(p *plan, out *Host) {
 	} else {
 		p.config.DisplayName = cmp.Or(p.Change.Typed.Name, n.node.Name())
 	}
-	if columns := resume.Undropped(p.Last.Effective, p.Settings, p.config.Model.Card()); len(columns) > 0 {
+	if columns := resume.Undropped(p.Last.Effective, p.Settings, p.config.Model.Card()); n.hasStarted && len(columns) > 0 {
 		const text = "%s is no longer dropped, so others can see data about it. A new drop list replaces the saved one"
 		p.warnings = append(p.warnings, fmt.Sprintf(text, strings.Join(columns, ", ")))
 	}

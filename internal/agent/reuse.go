@@ -20,9 +20,11 @@ func onlyReweights(c settings.Change) bool {
 // suffices reports whether the running plan has all the data that a change needs.
 func (p *plan) suffices(d resume.Decision) bool {
 	others := d.Change.Typed.Without(settings.KeysWith(settings.Weighting)...)
-	others = others.Without(settings.Here, settings.MembersOnly, settings.Groups, settings.Name, settings.SendRows)
-	if !others.Lend {
-		others = others.Without(settings.Lend)
+	others = others.Without(settings.Here, settings.MembersOnly, settings.Groups, settings.Name)
+	for _, k := range []settings.Key{settings.Lend, settings.SendRows} {
+		if !others.IsOn(k) { // to turn one on, the files must still be what the node has read
+			others = others.Without(k)
+		}
 	}
 	// Once teammates get the rows of a test, these must be checked against the table and earlier tests.
 	sharesTest := d.Settings.Test != "" && p.Settings.Here && !d.Settings.Here

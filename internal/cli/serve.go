@@ -62,7 +62,7 @@ func declareServeFlags(cmd *cobra.Command, given *flags.Set) {
 	cmd.Flags().Lookup("drop").Usage += addsToDrop
 }
 
-const addsToDrop = "; +COLUMNS adds to the saved list"
+const addsToDrop = ". It adds to the saved list, which --drop= empties first"
 
 // childFlags returns the hidden flags with which the Python package starts a node.
 func childFlags(isChild *bool, p *agent.Parent) *pflag.FlagSet {

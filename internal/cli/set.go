@@ -25,11 +25,11 @@ func setCommand(a *asker) *cobra.Command {
 		Use:   "set",
 		Short: "Show or change the settings of a running node",
 		Long: `Change the settings of a running node, and save them for its next start.
-Other settings stay as they are. A list replaces the saved one.
+Other settings stay as they are. A list replaces the saved one, but --drop adds to it.
 
 Without flags, print the current settings and where each comes from.`,
 		Example: `  caucus set
-  caucus set --members-only --drop +name
+  caucus set --members-only --drop name
   caucus set --weights ben=2,cy=0 --trust ben
   caucus set --model boost --lend`,
 		Args: cobra.NoArgs,
@@ -83,7 +83,7 @@ func setWithProgress(ctx context.Context, c *api.Client, typed settings.Settings
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		now, err = c.Set(ctx, agent.ToAPI(typed), confirms)
+		now, err = c.Set(ctx, agent.ToAPI(typed.AsRequest()), confirms)
 	}()
 	progress := thisHost.Terminal.Progress("learning")
 	defer progress(1)

@@ -38,7 +38,7 @@ type Result struct {
 // Apply returns the settings after a change. It is a pure function, and has all rules for what lasts:
 //
 //   - An omitted setting stays, unless its table or model is replaced (scope.go).
-//   - An omitted restriction stays even then. Only a script or request that replaces one table by another ends Drop.
+//   - An omitted restriction stays even then, and a stated Drop adds to the saved one.
 //   - A link to another team, or another table in the --config file, ends an omitted SendRows.
 //   - Invitations and the user's other nodes only tighten.
 //   - A notebook saves and restores only the restrictions, and the weighting that was changed while the node ran.
@@ -77,7 +77,7 @@ func apply(stored Stored, c Change) (r Result) {
 	}
 	now := given.Without(KeysWith(OneStart)...).Over(earlier)
 	if !given.Has(Drop) {
-		now = now.Without(Drop).Merge(stored.keptDrop(given, c.FrontEnd))
+		now = now.Without(Drop).Merge(stored.keptDrop(given))
 	}
 	r.Notes = endedNotes(earlier, now)
 	if c.OtherTask {
@@ -101,9 +101,6 @@ func apply(stored Stored, c Change) (r Result) {
 	now = now.saving(added).saving(invited)
 	r.Notes = append(r.Notes, declinedNotes(now, invited)...)
 	r.Notes = append(r.Notes, liftedNotes(stored.Saved(), now)...)
-	if earlier.IsOn(Drop) && !now.Has(Drop) && stored.endsDrop(given, c.FrontEnd) {
-		r.Notes = append(r.Notes, turnedOffNote(Drop, "table"))
-	}
 	typed := withoutColumns(slices.Concat(given.columns(), added.Drop, c.OwnDrop), before.columns()...)
 	typed = slices.DeleteFunc(typed, before.Drops) // the web UI repeats them as the last table spelled them
 	r.Optional = withoutColumns(now.columns(), typed...)
@@ -133,18 +130,9 @@ func (s Stored) sendingEndsWith(c Change, now Settings) string {
 // columns returns the names in the restrictions.
 func (s Settings) columns() []string { return append(slices.Clip(s.Drop), s.Person) }
 
-// endsDrop reports whether a program replaces one table by another. It states all that it wants.
-func (s Stored) endsDrop(given Settings, from FrontEnd) bool {
-	replacesTable := s.Effective.HasTable() && given.HasTable() && given.Data != s.Effective.Data
-	return replacesTable && (from == Shell || from == API)
-}
-
-// keptDrop returns the dropped columns after a change that omits them.
-func (s Stored) keptDrop(given Settings, from FrontEnd) Settings {
+// keptDrop returns the dropped columns after a change that does not replace them.
+func (s Stored) keptDrop(given Settings) Settings {
 	earlier := s.Effective
-	if s.endsDrop(given, from) {
-		return Settings{}
-	}
 	kept := earlier.Only(Drop)
 	if given.Label == "" || given.Label == earlier.Label {
 		return kept
@@ -176,7 +164,7 @@ func (s Settings) tighteningBy(other Settings) Settings {
 func (s Settings) saving(stated Settings) Settings {
 	for _, k := range stated.Keys() {
 		isUnsaved := s.Source(k) == FromEnvironment || s.Source(k) == FromFile
-		if isUnsaved && (k == Drop || s.agrees(stated, k)) {
+		if isUnsaved && stated.Source(k) != FromFile && (k == Drop || s.agrees(stated, k)) {
 			s = s.Stating(stated.Source(k), k)
 		}
 	}

@@ -1,6 +1,9 @@
 package settings
 
-import "strings"
+import (
+	"cmp"
+	"strings"
+)
 
 // A FrontEnd is what makes a change.
 type FrontEnd int
@@ -17,7 +20,7 @@ const (
 type Change struct {
 	FrontEnd FrontEnd
 
-	// The first of these that states a setting counts. A Drop that begins with + adds to the list.
+	// The first of these that states a setting counts. Only Drop adds up: see split.
 	Typed       Settings // flags, arguments or fields of a request
 	Environment Settings
 	File        Settings // the --config file, if this change names one
@@ -65,26 +68,47 @@ func (c Change) OnlyAdjusts() bool {
 }
 
 // split returns the settings that replace stored ones, the columns that the owner adds to Drop, and the restrictions
-// of an invitation.
+// of an invitation. Drop is among the first only after --drop=, or in a request without a +.
 func (c Change) split() (given, added, invited Settings) {
+	replacesDrop := c.replacesDrop()
+	c.Typed.emptiesDrop = false
 	invited = ParseInvitation(c.Given().Text(Join))
 	isCommand := c.FrontEnd == Terminal || c.FrontEnd == Shell
 	if isCommand && len(c.Typed.Join) > 0 { // the shell has turned a pasted line into flags
-		pasted := c.Typed.Where(c.Typed.mayBeInvited)
+		pasted := c.Typed.Where(c.mayBeInvited)
 		c.Typed = c.Typed.Without(pasted.Keys()...)
 		invited = invited.tightened(pasted.withoutPlus().Stating(FromInvitation, pasted.Keys()...))
 	}
-	for _, layer := range []*Settings{&c.Environment, &c.Typed} {
-		if layer.addsToDrop() {
-			added = added.tightened(layer.Only(Drop).withoutPlus())
-			*layer = layer.Without(Drop)
-		} else if layer.Has(Drop) {
-			added = Settings{}
-		}
-	}
 	// What the owner types beside an invitation wins, but both lists of columns are dropped.
-	isOverruled := func(k Key) bool { return k != Drop || len(c.Typed.Drop) == 0 }
-	return c.Given(), added, invited.Without(c.Typed.Where(isOverruled).Keys()...)
+	isOverruled := func(k Key) bool { return k != Drop || replacesDrop && len(c.Typed.Drop) == 0 }
+	invited = invited.Without(c.Typed.Where(isOverruled).Keys()...)
+	if replacesDrop {
+		c.Typed = c.Typed.withoutPlus()
+		return c.Given(), added, invited
+	}
+	for _, layer := range []Settings{c.File, c.Environment, c.Typed} {
+		more := layer.Only(Drop).withoutPlus()
+		added = added.tightened(more).Stating(cmp.Or(more.Source(Drop), added.Source(Drop)), Drop)
+	}
+	return c.Given().Without(Drop), added.Where(added.IsOn), invited
+}
+
+// replacesDrop reports whether the typed columns replace the saved ones. Flags beside a link may be the inviter's.
+func (c Change) replacesDrop() bool {
+	if c.FrontEnd == API {
+		return c.Typed.Has(Drop) && !c.Typed.addsToDrop()
+	}
+	return c.Typed.emptiesDrop && len(c.Typed.Join) == 0
+}
+
+// AsRequest returns typed flags as PATCH /settings needs them, where a list of columns replaces the saved one unless it
+// begins with +.
+func (s Settings) AsRequest() Settings {
+	s = s.withoutPlus()
+	if len(s.Drop) > 0 && !s.emptiesDrop {
+		s.Drop = append([]string{"+" + s.Drop[0]}, s.Drop[1:]...)
+	}
+	return s
 }
 
 func (s Settings) addsToDrop() bool { return len(s.Drop) > 0 && strings.HasPrefix(s.Drop[0], "+") }

@@ -53,8 +53,8 @@ type Request struct {
 }
 
 // Choose returns the saved node that "caucus serve" should start, or nil if a new one is needed. nodes must be sorted
-// newest first. A node that is already running is returned in three cases only: the request names it, the user typed just
-// "caucus serve", or the user dragged that node's table onto the program's icon.
+// newest first. A node that is already running is returned in three cases only: the request names it, a person names
+// no other (see meansNewest), or the user dragged that node's table onto the program's icon.
 func Choose(nodes []*Last, r Request) *Last {
 	if r.Node != "" {
 		return first(nodes, func(l *Last) bool { return l.Folder == r.Node }, func(l *Last) bool { return l.NameAmong(nodes) == r.Node })
@@ -62,7 +62,7 @@ func Choose(nodes []*Last, r Request) *Last {
 	if name := r.Given.Name; name != "" {
 		return first(nodes, func(l *Last) bool { return l.Folder == name }, func(l *Last) bool { return l.KeepsName && l.Name == name })
 	}
-	if r.Bare && !r.AsksForNew() && len(nodes) > 0 {
+	if len(nodes) > 0 && r.meansNewest(nodes[0]) {
 		return nodes[0]
 	}
 	if r.Dropped {
@@ -78,10 +78,24 @@ func Choose(nodes []*Last, r Request) *Last {
 	}
 	changeable := slices.DeleteFunc(slices.Clone(nodes), func(l *Last) bool { return !unnamed(l) })
 	l := first(changeable, r.started, r.adoptsTeamTask, func(l *Last) bool { return !r.OtherTask(l) }, anyNode)
-	if l == nil || l.Running || (l.Labelled || len(l.Teammates) > 0) && r.LeavesTask(l) {
+	if l == nil || l.Running || r.abandons(l) {
 		return nil
 	}
 	return l
+}
+
+// meansNewest reports whether a person's command is for the node that was started last, whatever its other flags: it
+// names no table, model or team.
+func (r Request) meansNewest(newest *Last) bool {
+	if r.AsksForNew() {
+		return false
+	}
+	return r.Bare || !r.InScript && !r.Given.IsOn(TokenFile) && !r.abandons(newest)
+}
+
+// abandons reports whether the request would cost the saved node l its teammates or its labelled rows.
+func (r Request) abandons(l *Last) bool {
+	return (l.Labelled || len(l.Teammates) > 0) && r.LeavesTask(l)
 }
 
 // first tries the tests in order, and returns the first node that passes one, or nil.

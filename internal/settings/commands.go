@@ -99,6 +99,7 @@ func (l *Last) Changes(current *Last) (changed, back Settings) {
 	remaining := old.Differences(back.Over(now), KeysWith(definesModel)...)
 	back = back.Merge(old.Only(remaining...).Stating(FromFlag, remaining...))
 	back = back.Merge(old.lostBy(back, now, !hasSameTask))
+	back.emptiesDrop = back.Has(Drop) && len(withoutColumns(now.Drop, back.Drop...)) > 0
 	if back.Has(As) && back.As == "" { // regression always saves --as, so empty means classification
 		back.As = "labels"
 	}

@@ -36,12 +36,12 @@ func ParseInvitation(message string) (invited Settings) {
 	return invited
 }
 
-// mayBeInvited reports whether an invitation can have a flag with this value.
-func (s Settings) mayBeInvited(k Key) bool {
+// mayBeInvited reports whether an invitation can have a flag with the typed value.
+func (c Change) mayBeInvited(k Key) bool {
 	if k == Drop {
-		return s.addsToDrop()
+		return len(c.OwnDrop) < len(c.Typed.Drop)
 	}
-	return Settings{}.isTightenedBy(s, k)
+	return Settings{}.isTightenedBy(c.Typed, k)
 }
 
 // declinedNotes says which of the owner's settings stay instead of an invitation's.

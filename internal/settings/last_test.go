@@ -89,7 +89,7 @@ func TestSavedSettingsMergeWithFlagsOnRestart(t *testing.T) {
 		{"--model-file f.onnx", "--model svm", "model=svm", "model=svm"},
 
 		// Another table does not get the settings of the old one. The same one keeps them.
-		{"--model svm --params C=3 --data ants.csv --label kind --drop size", "--data bees.csv", "data=bees.csv model=svm", "data=bees.csv model=svm"},
+		{"--model svm --params C=3 --data ants.csv --label kind --drop size", "--data bees.csv", "data=bees.csv drop=size model=svm", "data=bees.csv drop=size model=svm"},
 		{"--data ants.csv --label kind", "--data ants.csv", "data=ants.csv label=kind", "data=ants.csv label=kind"},
 		{"--model-file f.onnx", "--data ants.csv", "data=ants.csv", "data=ants.csv"},
 		{"--model-file f.onnx --data ants.csv", "", "data=ants.csv model-file=f.onnx", "data=ants.csv model-file=f.onnx"},
@@ -98,7 +98,13 @@ func TestSavedSettingsMergeWithFlagsOnRestart(t *testing.T) {
 		{"--data ants.csv --drop size", "--drop=", "data=ants.csv drop=", "data=ants.csv"},
 		{"--data ants.csv --drop size", "--drop +colour,size", "data=ants.csv drop=colour,size", "data=ants.csv drop=colour,size"},
 		{"--data ants.csv --drop size", "--drop +colour", "data=ants.csv drop=size,colour", "data=ants.csv drop=size,colour"},
-		{"--data ants.csv --drop size", "--data bees.csv --drop +colour", "data=bees.csv drop=colour", "data=bees.csv drop=colour"},
+		{"--data ants.csv --drop size", "--data bees.csv --drop +colour", "data=bees.csv drop=size,colour", "data=bees.csv drop=size,colour"},
+		{"--drop size", "--drop colour", "drop=size,colour", "drop=size,colour"},
+		{"--drop size", "--drop colour --drop +legs", "drop=size,colour,legs", "drop=size,colour,legs"},
+		{"--drop size", "--drop= --drop colour", "drop=colour", "drop=colour"},
+		{"--drop size", "--drop= --join http://a:1", "drop=size", "drop=size"},
+		{"--drop size", "--drop= --drop colour --join http://a:1", "drop=size,colour", "drop=size,colour"},
+		{"--drop legs", "--config ants.yaml", "data=ants.csv drop=legs,size,colour", "data=ants.csv drop=legs,size,colour"},
 		{"--data ants.csv --drop size,colour", "--label Size", "data=ants.csv drop=colour label=Size", "data=ants.csv drop=colour label=Size"},
 		{"--public-url https://a", "--tunnel ngrok", "tunnel=ngrok", "tunnel=ngrok"},
 		{"--tunnel ngrok --for me", "", "for=me tunnel=ngrok", "for=me tunnel=ngrok"},
@@ -110,9 +116,9 @@ func TestSavedSettingsMergeWithFlagsOnRestart(t *testing.T) {
 		{"--config svm.yaml", "--model tree", "model=tree", "model=tree"},
 		{"--model tree", "--config svm.yaml", "model=svm params=C=3", "model=svm params=C=3"},
 		{"--config ants.yaml", "--model tree", "data=ants.csv drop=size,colour model=tree", "data=ants.csv drop=size,colour model=tree"},
-		{"--config ants.yaml --label kind", "--data bees.csv", "data=bees.csv", "data=bees.csv"},
+		{"--config ants.yaml --label kind", "--data bees.csv", "data=bees.csv drop=size,colour", "data=bees.csv drop=size,colour"},
 		{"--config ants.yaml --data bees.csv", "", "data=bees.csv drop=size,colour", "data=bees.csv drop=size,colour"},
-		{"--config class.yaml --data ants.csv", "--data bees.csv", "data=bees.csv", "data=bees.csv"},
+		{"--config class.yaml --data ants.csv", "--data bees.csv", "data=bees.csv drop=size,colour", "data=bees.csv drop=size,colour"},
 		{"--config class.yaml --data ants.csv", "--label size", "data=ants.csv drop=colour hand-out=false label=size", "data=ants.csv drop=colour hand-out=false label=size"},
 		{"--config ants.yaml --drop +legs", "", "data=ants.csv drop=size,colour,legs", "data=ants.csv drop=size,colour,legs"},
 		{"--config ants.yaml", "--config ants.yaml --drop +legs", "data=ants.csv drop=size,colour,legs", "data=ants.csv drop=size,colour,legs"},
@@ -170,14 +176,14 @@ func TestEditedConfigFileSettingAppliesAgain(t *testing.T) {
 	folder := t.TempDir()
 	for _, day := range []struct{ file, command, want string }{
 		{"drop: size", "--config c.yaml --data ants.csv", "data=ants.csv drop=size"},
-		{"drop: size", "--data bees.csv", "data=bees.csv"},
-		{"drop: size", "", "data=bees.csv"},
+		{"drop: size", "--data bees.csv --drop=", "data=bees.csv drop="},
+		{"drop: size", "", "data=bees.csv drop="},
 		{"drop: wings", "", "data=bees.csv drop=wings"},
 		{"drop: size", "", "data=bees.csv drop=size"},
 		{"drop: size\ngroups: 10", "--groups 20 --drop +age --join http://a:1", "data=bees.csv drop=size,age groups=20"},
 		{"drop: size\ngroups: 10", "", "data=bees.csv drop=size,age groups=20"},
 		{"drop: [size, legs]\ngroups: 50", "", "data=bees.csv drop=legs,size,age groups=50"},
-		{"drop: [size, legs]\ngroups: 50", "--config c.yaml --drop age --groups 7", "data=bees.csv drop=age groups=7"},
+		{"drop: [size, legs]\ngroups: 50", "--config c.yaml --drop= --drop age --groups 7", "data=bees.csv drop=age groups=7"},
 		{"drop: [size, legs]\ngroups: 50", "", "data=bees.csv drop=age groups=7"},
 		{"drop: [size, legs]\ngroups: 50", "", "data=bees.csv drop=age groups=7"},
 		{"join: http://a:1", "--config c.yaml --groups 6", "data=bees.csv drop=age groups=6"},
@@ -200,7 +206,7 @@ func TestConfigFileEditNeverDropsTarget(t *testing.T) {
 		{"drop: [size, legs]", "--label age", "data=ants.csv drop=legs,size label=age"},
 		{"drop: [size, legs]", "", "data=ants.csv drop=legs,size label=age"},
 		{"drop: [size, legs]", "--label legs", "data=ants.csv drop=size label=legs"},
-		{"drop: [size, legs]", "--data bees.csv --label age", "data=bees.csv label=age"},
+		{"drop: [size, legs]", "--data bees.csv --label age", "data=bees.csv drop=size,legs label=age"},
 	} {
 		putFile(t, "c.yaml", day.file)
 		if got, _ := start(t, folder, day.command); got != day.want {

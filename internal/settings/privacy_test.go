@@ -52,8 +52,28 @@ func TestPrivacyFlagIsSavedDespiteEqualEnvVar(t *testing.T) {
 	}
 }
 
-func TestEnvVarOverridesSavedRestrictionForOneStart(t *testing.T) {
-	for value, wantNotes := range map[string]int{"10": 1, "20": 0, "30": 0} {
+func TestEnvVarRestrictionLastsUntilItIsLifted(t *testing.T) {
+	for variable, c := range map[string]struct{ value, want, lift string }{
+		"CAUCUS_HERE":         {"true", "here=true", "--here=false"},
+		"CAUCUS_MEMBERS_ONLY": {"true", "members-only=true", "--members-only=false"},
+		"CAUCUS_GROUPS":       {"30", "groups=30", "--groups=5"},
+		"CAUCUS_DROP":         {"town", "drop=town", "--drop="},
+	} {
+		root := t.TempDir()
+		t.Setenv(variable, c.value)
+		start(t, root, "")
+		start(t, root, "")
+		t.Setenv(variable, "")
+		kept, _ := start(t, root, "")
+		start(t, root, c.lift)
+		if lifted, _ := start(t, root, ""); kept != c.want || lifted == c.want {
+			t.Errorf("without %s: %q, and after %s: %q", variable, kept, c.lift, lifted)
+		}
+	}
+}
+
+func TestEnvVarRelaxesSavedRestrictionForOneStart(t *testing.T) {
+	for value, wantNotes := range map[string]int{"10": 1, "20": 0} {
 		root := t.TempDir()
 		start(t, root, "--groups 20")
 		t.Setenv("CAUCUS_GROUPS", value)
@@ -78,7 +98,7 @@ func TestConfigFileLiftingInvitationRestrictionWarns(t *testing.T) {
 func TestSavedDropIsOptionalInNextTableIgnoringCase(t *testing.T) {
 	first := settings.Apply(settings.Stored{}, command(t, "--data a.csv --drop TOWN"))
 	next := settings.Apply(first.Stored, command(t, "--data b.csv --drop town,age"))
-	if got := strings.Join(next.Optional, ","); got != "town" {
+	if got := strings.Join(next.Optional, ","); got != "TOWN,town" {
 		t.Errorf("the table may lack %q", got)
 	}
 }

@@ -18,7 +18,7 @@ import (
 type owner struct {
 	here, membersOnly bool
 	groups            int
-	person, table     string
+	person            string
 	drop              []string
 }
 
@@ -36,10 +36,11 @@ func (o *owner) state(s settings.Settings) {
 	if s.Has(settings.Person) {
 		o.person = s.Person
 	}
-	if more, adds := strings.CutPrefix(s.Text(settings.Drop), "+"); adds {
-		o.drop = append(o.drop, more)
-	} else if s.Has(settings.Drop) {
-		o.drop = slices.Clone(s.Drop)
+	if s.Has(settings.Drop) && len(s.Drop) == 0 {
+		o.drop = nil
+	}
+	for _, column := range s.Drop {
+		o.drop = append(o.drop, strings.TrimPrefix(column, "+"))
 	}
 }
 
@@ -88,8 +89,8 @@ func (o *owner) randomChange(t *testing.T, random *rand.Rand, from settings.Fron
 	}
 	c.FrontEnd = from
 	c.OtherTask = !isShared && random.IntN(4) == 0
-	if c.Typed.HasTable() && o.table != "" && c.Typed.Data != o.table && from != settings.Terminal {
-		o.drop = nil // the one exception
+	if from == settings.API && strings.Contains(own, "drop=a") {
+		o.drop = nil // a request replaces the list
 	}
 	o.state(command(t, own).Typed)
 	o.accept(command(t, invited).Typed)
@@ -148,10 +149,6 @@ func TestOnlyTheOwnerLiftsARestriction(t *testing.T) {
 				t.Fatalf("seed %d: a notebook has restored lend, after:%s", seed, history)
 			}
 			record.Stored = result.Stored
-			want.table = ""
-			if record.Effective.HasTable() {
-				want.table = record.Effective.Data
-			}
 			if err := record.Write(folder); err != nil {
 				t.Fatal(err)
 			}

@@ -81,6 +81,8 @@ type Settings struct {
 
 	sources [maxSettings]Source // by field index; an array, so that a copy of Settings has its own
 	app     app                 // what Upstream leads to
+
+	emptiesDrop bool // Drop has come with --drop=
 }
 
 // Flowers is the value of --data that selects the built-in Iris data set.

@@ -95,8 +95,11 @@ func (s Settings) Where(keep func(Key) bool) Settings {
 func (s *Settings) take(from *Settings, k Key) {
 	s.Value(k).Set(from.Value(k))
 	s.sources[k.index()] = from.Source(k)
-	if k == Upstream {
+	switch k {
+	case Upstream:
 		s.app = from.app
+	case Drop:
+		s.emptiesDrop = from.emptiesDrop
 	}
 }
 

@@ -7,7 +7,7 @@ import (
 )
 
 // Saved returns the settings that go into the state directory. The file and the environment are read again at each
-// start. Only the variables that identify the node and its model are saved.
+// start. Only the variables that identify the node and its model are saved, and those that tighten a restriction.
 func (s Stored) Saved() Settings {
 	all := s.Effective
 	saved := all.Where(func(k Key) bool {
@@ -15,7 +15,7 @@ func (s Stored) Saved() Settings {
 		case FromFile, Implied:
 			return false
 		case FromEnvironment:
-			return k == Name || k.Is(definesModel, selectsNode)
+			return k == Name || k.Is(definesModel, selectsNode) || s.covered.isTightenedBy(all, k)
 		}
 		// An empty value need not be saved, unless Last.Defaults or the file would bring the setting back.
 		return all.Text(k) != "" || k == For || k == Tunnel || all.Config != ""
@@ -25,7 +25,7 @@ func (s Stored) Saved() Settings {
 
 // with returns s with new settings in effect.
 func (s Stored) with(now Settings) Stored {
-	if now.Source(Drop) == FromFile && !now.agrees(s.file, Drop) { // one of the columns has become the target
+	if now.Source(Drop) == FromFile && !now.agrees(s.file, Drop) { // it has saved columns too, or one has become the target
 		now = now.Stating(FromLastStart, Drop)
 	}
 	entries := s.ended.Merge(s.file)
@@ -55,6 +55,9 @@ func (s Stored) withNewFile(file, given Settings) Stored {
 func withFile(saved, file, ended Settings) Settings {
 	file = file.Where(func(k Key) bool { return file.Text(k) == "" || file.Text(k) != ended.Text(k) })
 	file.Drop = withoutTarget(file.Drop, saved.Label)
+	if len(saved.Drop) == 0 && len(file.Drop) > 0 { // the list is the file's alone, and follows its edits
+		saved = saved.Without(Drop)
+	}
 	all := file.Merge(saved)
 	all.Drop = slices.Concat(withoutColumns(file.Drop, all.Drop...), all.Drop)
 	if file.Has(Groups) && (file.Groups == 0 || isStricter(file.Groups, all.Groups)) {
@@ -70,7 +73,7 @@ func (s Stored) CheckLasting(typed Settings, start Change) error {
 	untyped := s.file.Merge(start.File).Merge(start.Environment)
 	for _, k := range typed.Only(untyped.Keys()...).Keys() {
 		switch {
-		case typed.agrees(untyped, k):
+		case typed.agrees(untyped, k), k == Drop && typed.addsToDrop():
 		case start.Environment.Has(k):
 			return fmt.Errorf(text, EnvName(string(k)), k)
 		default:

@@ -26,6 +26,9 @@ func (s *Settings) Parse(k Key, source Source, text string) error {
 	if k == Upstream {
 		s.app = findApp(text)
 	}
+	if k == Drop && text == "" && source == FromFlag {
+		s.emptiesDrop = true
+	}
 	return nil
 }
 
@@ -130,6 +133,9 @@ func (s Settings) Printable(k Key) string {
 // Flags formats the stated settings for a command line, each after a space: " --data iris.csv --lend".
 func (s Settings) Flags() (text string) {
 	for _, k := range slices.Sorted(slices.Values(s.Keys())) {
+		if k == Drop && s.emptiesDrop && len(s.Drop) > 0 {
+			text += k.Flag("")
+		}
 		text += k.Flag(s.Printable(k))
 	}
 	return text

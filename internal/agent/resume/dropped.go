@@ -35,7 +35,7 @@ func (s *Selection) WarnOfUndropped(t *terminal.Terminal, d Decision, card ml.Ca
 		t.Say(warning, names)
 		return
 	}
-	again := Restart(s.Name, settings.Drop.Flag(shell.Columns(slices.Concat(now.Drop, columns))))
+	again := Restart(s.Name, settings.Drop.Flag(names))
 	t.Say(warning+". To drop it, press Ctrl-C and run:\n  %s", names, again)
 }
 

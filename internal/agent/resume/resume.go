@@ -66,6 +66,8 @@ func Find(m *machine.Machine, t *terminal.Terminal, root string, request setting
 			err = s.noSuchNode(request.Node)
 		case l != nil && request.Bare:
 			err = RunningError{s.showRunning(l)}
+		case l != nil && request.Given.Name == "":
+			err = errors.New("nothing has changed: " + s.howToChange(l, typed))
 		case request.Given.Name != "":
 			s.Folder, err = s.machine.Disk.OpenFolder(root, request.Given.Name)
 		default:

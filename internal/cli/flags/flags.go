@@ -57,6 +57,9 @@ func (v value) Set(text string) error {
 	if v.key == settings.Drop && !strings.HasPrefix(text, "+") {
 		_ = v.set.ownDrop.Parse(v.key, settings.FromFlag, text) // it accepts any text
 	}
+	if v.key == settings.Drop && len(v.set.Typed.Drop) > 0 { // only the first name of a list may have a +
+		text = strings.TrimPrefix(text, "+")
+	}
 	return v.set.Typed.Parse(v.key, settings.FromFlag, text)
 }
 
