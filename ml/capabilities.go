@@ -36,6 +36,13 @@ type Nameless interface {
 	Named(team Card) Model
 }
 
+// A Trimmable model may have been trained elsewhere, so that its card lacks the values by which ranges are trimmed.
+type Trimmable interface {
+	Model
+	// WithExtremesOf returns a copy of the model, whose card is completed by Card.WithExtremesOf.
+	WithExtremesOf(table Card) Model
+}
+
 // An External model runs in another process, which may go down while the node runs.
 type External interface {
 	Model

@@ -52,11 +52,12 @@ type Column struct {
 	Name   string   `json:"name" description:"name of the feature"`
 	Text   bool     `json:"text,omitempty" description:"true for categories and free text, false for numbers and dates"`
 	Values []string `json:"values,omitempty" description:"the categories, most common first"`
-	// Min, Max and Typical summarise a numeric column's training data. All are 0 if unknown.
-	Min     float64 `json:"min,omitempty" description:"lower end of a numeric feature's range in the training data"`
+	// Min, Max and Typical summarise a numeric column's training data. Each is 0 if unknown.
+	Min     float64 `json:"min,omitempty" description:"lower end of a numeric feature's training range, without its extremes"`
 	Max     float64 `json:"max,omitempty" description:"upper end of that range"`
 	Typical float64 `json:"typical,omitempty" description:"median of a numeric feature"`
 	Empty   bool    `json:"empty,omitempty" description:"the value is missing in most training rows"`
+	Trimming
 	// Date is the time.Parse layout of a date column. Min, Max and Typical are then days since 1970.
 	Date string `json:"date,omitempty" description:"Go time layout of a date feature; min, max and typical are then days since 1970"`
 	// Form is the number format of the training data, such as a decimal comma or a unit.

@@ -121,7 +121,10 @@ func (c *Column) MayBeCategory(v Value) bool {
 }
 
 // IsUntyped reports whether the column has neither a type nor a range. That of a model server may then hold anything.
-func (c *Column) IsUntyped() bool { return !c.Text && c.Date == "" && c.Min == 0 && c.Max == 0 }
+func (c *Column) IsUntyped() bool { return !c.Text && c.Date == "" && !c.HasRange() && c.Support == 0 }
+
+// MayHoldText reports whether the card knows so little of a numeric column's values that a text is no sure mistake.
+func (c *Column) MayHoldText() bool { return c.Min == c.Max && c.Support == 0 }
 
 // ReadTexts converts texts such as 2.155, 12% and 85 kg to numbers, using the formats of the card's columns. Not every
 // model can parse them itself. The input is not modified.
@@ -172,29 +175,36 @@ const excelDays = 25569 // Excel's number for 1 January 1970
 // as Unix seconds and as Unix milliseconds, and returns the date that is nearest to the range of the training dates.
 func (c *Column) day(x float64) float64 {
 	best, least := x, math.Inf(1)
+	dates := c.Extent()
 	for _, day := range []float64{x, x - excelDays, x / 86_400, x / 86_400_000} {
-		if far := max(c.Min-day, day-c.Max, 0); far < least {
+		if far := max(dates.Low-day, day-dates.High, 0); far < least {
 			best, least = day, far
 		}
 	}
 	return best
 }
 
-// Bounds returns the values that a model accepts: the training range, extended by 5 times its width on each side. A value
-// outside is probably a mistake, such as a wrong unit. Dates are unbounded. On six real tables this rejects at most 0.5 %
-// of new rows, even for a model fitted on 30 rows.
+// Bounds returns the values that a model accepts: the Extent, and 5 times its width on each side. A value outside is
+// probably a mistake, such as a wrong unit. Dates are unbounded.
 func (c *Column) Bounds() Span {
 	if !c.IsBounded() {
 		return Span{math.Inf(-1), math.Inf(1)}
 	}
-	return Span{c.Min - 5*(c.Max-c.Min), c.Max + 5*(c.Max-c.Min)}
+	extent := c.Extent()
+	return Span{extent.Low - 5*extent.Width(), extent.High + 5*extent.Width()}
 }
 
 // IsBounded reports whether Bounds is finite.
-func (c *Column) IsBounded() bool { return !c.Text && c.Date == "" && c.Max > c.Min }
+func (c *Column) IsBounded() bool { return !c.Text && c.Date == "" && c.Max > c.Min && !c.Unbounded }
 
 // A Span is the closed interval from Low to High.
 type Span struct{ Low, High float64 }
+
+// Width returns the length of s.
+func (s Span) Width() float64 { return s.High - s.Low }
+
+// Clip returns the value in s that is nearest to x.
+func (s Span) Clip(x float64) float64 { return min(max(x, s.Low), s.High) }
 
 // PassThroughRange returns the range in which a number can be passed to the model as it is. The range is empty if the
 // column's values may need converting: text, dates, and percentages that may be written as fractions.

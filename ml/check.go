@@ -38,7 +38,7 @@ func (c Card) Check() error {
 // CheckRanges reports what is wrong with the numbers and lists of columns that came from another node.
 func CheckRanges(columns []Column) error {
 	for _, c := range columns {
-		if !(max(math.Abs(c.Min), math.Abs(c.Max), math.Abs(c.Typical)) < maxNumber) {
+		if !(max(math.Abs(c.Min), math.Abs(c.Max), math.Abs(c.Typical)) < maxNumber) || !c.isValid() {
 			return fmt.Errorf("the values of the feature %.60q are too large", c.Name)
 		}
 		if c.IsOverfull() {

@@ -163,8 +163,8 @@ func (e *Encoder) category(column int, v Value) (float64, bool) {
 	if k, ok := choices[number]; ok {
 		return float64(k), true
 	}
-	if len(e.columns[column].Values) == MaxCategories {
-		return math.NaN(), true // the list is full, so v may be a rare category that was cut off
+	if c := &e.columns[column]; len(c.Values) == MaxCategories || c.Hidden > 0 {
+		return math.NaN(), true // v may be a rare category that is not listed
 	}
 	// An unseen number is plausible only if some known category is a number too.
 	for name := range choices {

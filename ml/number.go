@@ -17,9 +17,12 @@ type NumberCard struct {
 	Error float64 `json:"error" description:"mean absolute error (MAE); 0 if not measured"`
 	Most  float64 `json:"most" description:"90th percentile of the absolute error"`
 	// Min, Max and Typical summarise the training targets. All are 0 if unknown.
-	Min     float64 `json:"min,omitempty" description:"lower end of the target's range in the training data"`
+	Min     float64 `json:"min,omitempty" description:"lower end of the target's training range, without its extremes"`
 	Max     float64 `json:"max,omitempty" description:"upper end of that range"`
 	Typical float64 `json:"typical,omitempty" description:"median of the target"`
+	Trimming
+
+	NonNegative bool `json:"non_negative,omitempty" description:"no training target is negative"`
 
 	Form table.Form `json:"form,omitzero" description:"the target's format; only for percentages and notations such as 2h 50m"`
 
@@ -40,9 +43,20 @@ func (card *NumberCard) ErrorBoundAt(number float64) float64 {
 	return min(cmp.Or(card.Spread.At(number), card.Most), maxNumber)
 }
 
+// IsNonNegative reports whether it is known that no training target was negative.
+func (card *NumberCard) IsNonNegative() bool {
+	isExact := card.Support == 0 && card.Max > 0
+	return card.NonNegative || isExact && card.Min >= 0
+}
+
+// KnowsSign reports whether the card tells if a training target was negative.
+func (card *NumberCard) KnowsSign() bool {
+	return card.NonNegative || card.Support > 0 || card.Min != 0 || card.Max != 0
+}
+
 // Clamp raises a negative prediction to 0 if no training target was negative.
 func (card *NumberCard) Clamp(number float64) float64 {
-	if card.Min >= 0 && card.Max > 0 {
+	if card.IsNonNegative() {
 		return max(number, 0)
 	}
 	return number
@@ -54,7 +68,8 @@ func (card *NumberCard) IsValid() bool {
 		return true
 	}
 	all := []float64{card.Min, card.Max, card.Error, card.Most, card.Spread.Base, card.Spread.Slope, card.Spread.Least}
-	return card.Spread.Least >= 0 && !slices.ContainsFunc(all, func(x float64) bool { return !(math.Abs(x) < maxNumber) })
+	isTooLarge := func(x float64) bool { return !(math.Abs(x) < maxNumber) }
+	return card.Spread.Least >= 0 && card.isValid() && !slices.ContainsFunc(all, isTooLarge)
 }
 
 // HasTarget reports whether the model's labels or numeric target are known. Some models only get their labels later, from

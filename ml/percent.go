@@ -16,7 +16,7 @@ func isPercent(s string) bool { return strings.HasSuffix(s, "%") }
 // Percent returns x as a text with a % sign, so that it cannot be mistaken for a fraction.
 func Percent(x float64) Value { return Text(table.Decimal(x) + "%") }
 
-func (c *Column) largest() float64 { return max(math.Abs(c.Min), math.Abs(c.Max)) }
+func (c *Column) largest() float64 { return max(math.Abs(c.Min), math.Abs(c.Max), math.Abs(c.Typical)) }
 
 // isFraction reports whether x is so small for this column of percentages that it must be a fraction (0.12 for 12%).
 func (c *Column) isFraction(x float64) bool {
@@ -74,6 +74,7 @@ func AsStored(columns []Column) []Column {
 	for i := range columns {
 		if c := &columns[i]; c.Form.Fractions {
 			c.Min, c.Max, c.Typical = table.Shift(c.Min, -2), table.Shift(c.Max, -2), table.Shift(c.Typical, -2)
+			c.extremes = c.extremes.shifted(-2)
 			c.Form.Percent, c.Form.Fractions, c.storesFractions = false, false, true
 		}
 	}
@@ -91,7 +92,7 @@ func (c Column) AsSeen() Column {
 
 // answer converts a true target value, such as 12% or 1,5, to the scale and format of the training targets.
 func (card *NumberCard) answer(text string) string {
-	c := Column{Min: card.Min, Max: card.Max, Form: card.Form}
+	c := card.Column()
 	if _, plain := ReadNumber(text); plain && !card.Form.Fractions && !isPercent(text) {
 		return text
 	}

@@ -16,14 +16,14 @@ import (
 const MinRows = 5
 
 // Redacted returns the copy of c that may be sent to other members. All code that sends a card must use it. It drops categories
-// and ranges based on fewer than max(minRows, MinRows) rows, and rounds the numbers. Labels stay, because predictions
-// reveal them anyway.
+// of fewer than max(minRows, MinRows) rows, trims the ranges to rest on as many, and rounds the numbers. Labels stay,
+// because predictions reveal them anyway.
 func (c Card) Redacted(minRows int) Card {
 	c.Least, c.Columns = max(minRows, MinRows), slices.Clone(c.Columns)
 	c.Facts = c.Facts.redacted(c.Least)
 	tooFew := func(rows int) bool { return rows > 0 && rows < c.Least } // 0 means that the count is unknown
 	if c.Number != nil && tooFew(c.Rows) {
-		c.Number = &NumberCard{Error: c.Number.Error, Most: c.Number.Most, Form: c.Number.Form}
+		c.Number = &NumberCard{Error: c.Number.Error, Most: c.Number.Most, Form: c.Number.Form, NonNegative: c.Number.NonNegative}
 		c.Facts = nil // Facts.Fixed, the error of always predicting the median, would reveal how far apart these few targets are
 	}
 	for i := range c.Columns {
@@ -32,7 +32,7 @@ func (c Card) Redacted(minRows int) Card {
 			column.removeValues()
 		}
 		if tooFew(cmp.Or(column.Filled, c.Rows)) {
-			column.Min, column.Max, column.Typical = 0, 0, 0
+			column.removeRange()
 		}
 		if column.Uses == nil {
 			continue
@@ -94,7 +94,7 @@ func (c Card) CountingPersons(counts []map[string]int) Card {
 func (c *Column) removeValues() {
 	c.Hidden = min(1, c.Hidden+len(c.Values)) // a text column without any category would count as free text
 	c.Values, c.Unknown, c.Cycles = nil, nil, nil
-	c.Min, c.Max, c.Typical = 0, 0, 0
+	c.removeRange()
 	c.Tells, c.Empty = 0, false
 }
 
@@ -104,17 +104,20 @@ func (c *Column) HasRange() bool { return c.Min != 0 || c.Max != 0 }
 // Widen extends c's range to include the range of other.
 func (c *Column) Widen(other Column) {
 	switch {
+	case !other.HasRange():
+		c.Typical = cmp.Or(c.Typical, other.Typical)
 	case !c.HasRange():
 		c.Min, c.Max, c.Typical = other.Min, other.Max, other.Typical
-	case other.HasRange():
+	default:
 		c.Min, c.Max = min(c.Min, other.Min), max(c.Max, other.Max)
 	}
 }
 
-// HiddenRanges returns the columns of c whose range was removed from its redacted card.
+// HiddenRanges returns the columns of c whose rounded range is not the one on its redacted card.
 func (c Card) HiddenRanges(redacted Card) (hidden []Column) {
 	for i, column := range c.Columns[:min(len(c.Columns), len(redacted.Columns))] {
-		if column.HasRange() && !redacted.Columns[i].HasRange() {
+		own, published := column.rounded(), redacted.Columns[i]
+		if own.HasRange() && (own.Min != published.Min || own.Max != published.Max) {
 			hidden = append(hidden, column)
 		}
 	}
@@ -193,11 +196,13 @@ func (c Card) Rounded() Card {
 	for i, column := range c.Columns {
 		c.Columns[i] = column.rounded()
 		c.Columns[i].Uses, c.Columns[i].Filled = nil, 0
+		c.Columns[i].extremes = nil
 	}
 	if c.Number != nil {
 		number := *c.Number
-		r := Column{Min: number.Min, Max: number.Max, Typical: number.Typical}.rounded()
+		r := number.Column().rounded()
 		number.Min, number.Max, number.Typical = r.Min, r.Max, r.Typical
+		number.extremes = nil
 		number.Error, number.Most = twoDigits(number.Error), twoDigits(number.Most)
 		number.Spread = number.Spread.rounded(number.Typical)
 		c.Number = &number
@@ -223,7 +228,8 @@ func twoDigits(x float64) float64 { return roundAt(x, exponent(x)-1, math.Round)
 // rounded returns c with Min rounded down and Max rounded up, to two digits of their difference: 17.3 to 92.8 becomes 17
 // to 93. Rounding the result again changes nothing.
 func (c Column) rounded() Column {
-	if c.Min == c.Max && !c.Empty { // most rows have this one value, so it is not private
+	isShared := c.Min == c.Max && !c.Empty // most rows have this one value, so it is not private
+	if isShared || !c.HasRange() {
 		return c
 	}
 	for range 3 { // repeat until stable: rounding can widen the range past a power of ten, which calls for coarser rounding

@@ -10,7 +10,7 @@ import (
 type Later struct {
 	Column   string  `json:"column" description:"name of the date column, or of a pair such as year and month"`
 	Days     float64 `json:"days" description:"forecast horizon: how many days ahead the test rows reached"`
-	Until    float64 `json:"until,omitempty" description:"newest row's date in days since 1970; exact dates are rounded up to weeks"`
+	Until    float64 `json:"until,omitempty" description:"end of the training dates without their extremes, in days since 1970"`
 	Accuracy float64 `json:"accuracy,omitempty" description:"accuracy on the newest rows, from 0 to 1"`
 	Error    float64 `json:"error,omitempty" description:"regression: MAE on the newest rows"`
 	Most     float64 `json:"most,omitempty" description:"regression: 90th percentile of the absolute error there"`
@@ -41,13 +41,21 @@ func (c *Card) daysAhead(row Row) float64 {
 			if !ok {
 				return 0
 			}
-			return day - min(dates.Max, cmp.Or(c.Later.Until, dates.Max)) // prefer Until: Max is rounded up for privacy, maybe by months
+			return day - c.Later.lastDay(dates)
 		}
 	}
 	if p, ok := FindPeriod(c.Columns); ok && p.Name == c.Later.Column {
 		return p.Day(row.At(p.Year), row.At(p.Part)) - c.Later.Until
 	}
 	return 0
+}
+
+// lastDay returns where the training dates end. Both candidates are rounded up for privacy, Max maybe by months.
+func (l *Later) lastDay(dates *Column) float64 {
+	if !dates.HasRange() {
+		return l.Until
+	}
+	return min(dates.Max, cmp.Or(l.Until, dates.Max))
 }
 
 // AccuracyInterval returns the 95 % confidence interval of the accuracy as {low, high}, or nil if the accuracy is

@@ -8,12 +8,12 @@ import (
 )
 
 // linear is logistic regression for labels, and ridge regression for a number. It clips features and predictions to the
-// training range, so that it does not extrapolate wildly on other members' rows.
+// estimated training range, so that it does not extrapolate wildly on other members' rows.
 type linear struct {
 	Inputs  inputs      `json:"inputs"`
 	Weights [][]float64 `json:"weights"` // like coef_: one row per label, or a single row for two labels or regression
 	Number  *scale      `json:"number,omitempty"`
-	Range   [2]float64  `json:"range,omitzero"` // minimum and maximum of the standardised target
+	Range   [2]float64  `json:"range,omitzero"` // limits of the standardised target
 }
 
 func (m *linear) fit(ctx context.Context, d Data, o Options) error {
@@ -27,7 +27,7 @@ func (m *linear) fit(ctx context.Context, d Data, o Options) error {
 		return ErrTooLarge
 	}
 	if d.Numbers != nil {
-		m.Range = [2]float64{slices.Min(d.Numbers), slices.Max(d.Numbers)}
+		m.Range = targetLimits(d)
 	}
 	r := newRegression(d, m.Inputs)
 	if err := r.fit(ctx, o.Params["C"]); err != nil {
@@ -38,6 +38,17 @@ func (m *linear) fit(ctx context.Context, d Data, o Options) error {
 	}
 	m.Weights = slices.Collect(slices.Chunk(r.weights, r.width))
 	return nil
+}
+
+// targetLimits returns the limits of the standardised target.
+func targetLimits(d Data) [2]float64 {
+	numbers := make([]float64, len(d.Numbers))
+	for i, x := range d.Numbers {
+		numbers[i] = d.scale.Mean + d.scale.Deviation*x
+	}
+	limits := limitsOf(numbers, d)
+	standardised := func(x float64) float64 { return unclipped.Clip((x - d.scale.Mean) / d.scale.Deviation) }
+	return [2]float64{standardised(limits.Low), standardised(limits.High)}
 }
 
 // dot returns the dot product of weights and a sparse row.

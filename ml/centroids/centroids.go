@@ -15,8 +15,8 @@ import (
 // A Set summarises a model's training data as groups of similar rows. Members use it to find out whose training data
 // resemble the row in a request.
 //
-// Only each group's size and feature means are shared. A numeric column is one feature, scaled from 0 (Min) to 1 (Max).
-// Each common category is a one-hot feature, and free text is ignored. The columns are redacted: ranges are rounded and
+// Only each group's size and feature means are shared. A numeric column is one feature, scaled from 0 to 1 over its Extent.
+// Each common category is a one-hot feature, and free text is ignored. The columns are redacted: ranges are trimmed and
 // rare categories removed. If too few rows of a group have a value in a column, their mean would reveal these values, so
 // the column's Typical is shared instead.
 type Set struct {
@@ -66,7 +66,7 @@ func (s *Set) MeanRow(columns []ml.Column, group int) ml.Row {
 	row, means := make(ml.Row, len(columns)), s.Means[group]
 	for j, c := range columns {
 		if !c.Text {
-			row[j], means = c.Value(c.Min+means[0]*(c.Max-c.Min)), means[1:]
+			row[j], means = c.Value(Unscale(&c, means[0])), means[1:]
 			continue
 		}
 		words, most := c.CommonCategories(), 0.0
@@ -82,6 +82,21 @@ func (s *Set) MeanRow(columns []ml.Column, group int) ml.Row {
 		row[c.Column] = ml.Number(c.Cycle.MoveTo(c.Means[group], days))
 	}
 	return ml.WithPercentSigns(row, columns)
+}
+
+// scale converts a number of column c to a feature from 0 to 1. It is 0 if c has no range, and so tells nothing.
+func scale(c *ml.Column, x float64) float64 {
+	extent := c.Extent()
+	if extent.Width() <= 0 {
+		return 0
+	}
+	return (extent.Clip(x) - extent.Low) / extent.Width()
+}
+
+// Unscale converts an entry of Set.Means to a number of column c.
+func Unscale(c *ml.Column, mean float64) float64 {
+	extent := c.Extent()
+	return extent.Low + mean*extent.Width()
 }
 
 // A Mean summarises one column in one group.
@@ -109,7 +124,7 @@ func (s *Set) ColumnMeans(card ml.Card, name string) (means []Mean) {
 			means = append(means, Mean{Categories: common, Shares: all[start : start+len(common)]})
 			continue
 		}
-		x := c.Min + all[start]*(c.Max-c.Min)
+		x := Unscale(&c, all[start])
 		for _, cycle := range s.Cycles {
 			if cycle.Column == j {
 				x = cycle.Cycle.MoveTo(cycle.Means[group], x)

@@ -125,8 +125,11 @@ func fromCard(c *ml.Column, given ml.Value, u float64) ml.Value {
 		}
 		return ml.Text(c.Values[pick(shares, u)])
 	}
-	if c.Text || !c.HasRange() {
+	if c.Text || !c.HasRange() && c.Support == 0 {
 		return ml.Value{}
+	}
+	if !c.HasRange() {
+		return number(c, given, c.Typical, u)
 	}
 	end := c.Max
 	if u < 0.5 {

@@ -63,6 +63,13 @@ var _ ml.BuiltIn = (*Model)(nil)
 // Card returns what the model predicts, and how well.
 func (m *Model) Card() ml.Card { return m.card }
 
+// WithExtremesOf implements ml.Trimmable.
+func (m *Model) WithExtremesOf(table ml.Card) ml.Model {
+	described := *m
+	described.card = m.card.WithExtremesOf(table)
+	return &described
+}
+
 // Properties implements ml.Declarer.
 func (m *Model) Properties() ml.Properties {
 	return ml.Properties{InProcess: true, Fast: true, Small: m.isSmall, PublicReasons: true, Lendable: !m.KeepsRows()}
@@ -96,10 +103,11 @@ func New(ctx context.Context, t *dataset.Dataset, o Options) (*Model, error) {
 	if err := o.check(); err != nil {
 		return nil, err
 	}
-	m := &Model{encoder: ml.NewEncoder(t.Columns), params: o.Params, table: weak.Make(t)}
+	m := &Model{params: o.Params, table: weak.Make(t)}
 	m.card = ml.Card{Kind: o.Kind, Target: t.Target, Labels: t.Labels, Columns: t.Columns, Number: t.NumberCard(), Rows: t.Len(), LeftOut: t.LeftOut}
 	m.card.Spelling = t.Spelling
-	data := encode(m.encoder, t, sampleOf(t.Len(), t.Len()))
+	m.encoder = ml.NewEncoder(m.card.Columns)
+	data := encode(ml.NewEncoder(t.Columns), t, sampleOf(t.Len(), t.Len()))
 	data.Keys = keysIfLarge(t)
 	m.trained = fingerprints(data)
 	later := newTimeSplit(t)

@@ -83,14 +83,17 @@ func (result *Result) DiffersForAnyone() bool {
 
 // Interval returns the 90% prediction interval of a result in regression, or nil if it is unknown.
 func (r *Round) Interval(result Result) []float64 {
-	var targetRange ml.NumberCard // over all voters
+	var team ml.NumberCard
 	for _, v := range r.Voters {
-		if v.Outcome == api.OK && v.Number != nil {
-			targetRange.Min = min(targetRange.Min, v.Number.Min)
-			targetRange.Max = max(targetRange.Max, v.Number.Max)
+		if v.Outcome != api.OK || v.Number == nil || !v.Number.KnowsSign() {
+			continue
+		}
+		team.NonNegative = v.Number.IsNonNegative()
+		if !team.NonNegative {
+			break
 		}
 	}
-	return Interval(result.Number, result.Margin, 0, &targetRange)
+	return Interval(result.Number, result.Margin, 0, &team)
 }
 
 // Interval returns the 90% prediction interval around number, or nil if the margin is unknown (0). The lower end stops at 0

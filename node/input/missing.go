@@ -55,7 +55,7 @@ func (r Rows) MissingFor(member ml.Card, names Names) []string {
 		if slices.Contains(r.Padded, index) {
 			lacking = append(lacking, c.Name)
 		}
-		if index < 0 || c.Text || c.Date != "" || c.Min == c.Max {
+		if index < 0 || c.Text || c.Date != "" || c.MayHoldText() {
 			continue
 		}
 		isOdd := func(row ml.Row) bool { return !row[index].IsUnknown() && c.IsUnparsable(row[index]) }

@@ -58,7 +58,7 @@ func (r Rows) toDummies(rows []ml.Row, columns []ml.Column, names Names) {
 				// A category may have no one-hot column (pandas' drop_first); then all of them become 0. Do that only if the
 				// value and the column's suffix are both words or both numbers, so that age=30 does not set age_missing to 0.
 				c := &columns[d.index]
-				if row[d.index].IsUnknown() && (named || (c.Text || c.Max == 1) && isNumber(category) == isNumber(d.category)) {
+				if row[d.index].IsUnknown() && (named || (c.Text || c.Max == 1 || c.Support > 0) && isNumber(category) == isNumber(d.category)) {
 					row[d.index] = dummyValue(c, d.category == category)
 				}
 			}

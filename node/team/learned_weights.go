@@ -156,7 +156,8 @@ func (v *View) Formula() weight.Formula {
 	f.IsFixed = v.IsFixed()
 	for _, m := range v.Voters {
 		if m.CanVote() && m.Number != nil {
-			f.TargetRange = max(f.TargetRange, m.Number.Max-m.Number.Min)
+			target := m.Number.Column()
+			f.TargetRange = max(f.TargetRange, target.Extent().Width())
 		}
 	}
 	return f

@@ -15,7 +15,7 @@ import (
 // largest returns the largest absolute target value on a card, and whether the targets are percentages.
 func largest(c ml.Card) (maxAbs float64, percent bool) {
 	if c.Number != nil {
-		return max(-c.Number.Min, c.Number.Max), c.Number.Form.Percent
+		return max(-c.Number.Min, c.Number.Max, c.Number.Typical), c.Number.Form.Percent
 	}
 	whole := true
 	for _, label := range c.Labels {
@@ -71,7 +71,7 @@ func (p *Profile) inUnitOf(other ml.Card) *Profile {
 		card.Labels[i] = convertAnswer(label, f)
 	}
 	if n := card.Number; n != nil {
-		card.Number = &ml.NumberCard{Error: f * n.Error, Most: f * n.Most}
+		card.Number = &ml.NumberCard{Error: f * n.Error, Most: f * n.Most, Trimming: n.Trimming, NonNegative: n.NonNegative}
 		card.LeakCheck.Loss *= f
 		card.Number.Min, card.Number.Max, card.Number.Typical = f*n.Min, f*n.Max, f*n.Typical
 	}

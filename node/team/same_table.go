@@ -63,7 +63,7 @@ func (p *Profile) MismatchedColumn(other *Profile) (column string, lacks bool) {
 			return its.Name, false
 		}
 	}
-	if a, b := p.Number, other.Number; a != nil && b != nil && differ(ml.Column{Min: a.Min, Max: a.Max}, ml.Column{Min: b.Min, Max: b.Max}) {
+	if a, b := p.Number, other.Number; a != nil && b != nil && differ(a.Column(), b.Column()) {
 		return cmp.Or(p.Target, "the target"), false
 	}
 	return "", false
@@ -97,6 +97,7 @@ func (p *Profile) Lacking(asked input.Names) (indexes []int) {
 func differ(a, b ml.Column) bool {
 	const rounding = 0.15 // tolerance as a share of the range, which a card rounds to two digits
 	const maxPowerGap = 5 // percentage points of predictive power; a larger gap means an edited column
+	spans := func(c ml.Column, x float64) bool { return c.Min <= x && x <= c.Max }
 	switch {
 	case a.Tells > 0 && b.Tells > 0 && max(a.Tells-b.Tells, b.Tells-a.Tells) > maxPowerGap:
 		return true
@@ -106,6 +107,8 @@ func differ(a, b ml.Column) bool {
 		return len(a.Values) > 0 && len(b.Values) > 0 && (lacksCategory(a, b) || lacksCategory(b, a))
 	case !a.HasRange() || !b.HasRange():
 		return false
+	case a.Support != b.Support: // the ends are not comparable
+		return !spans(a, b.Typical) || !spans(b, a.Typical)
 	}
 	return max(math.Abs(a.Min-b.Min), math.Abs(a.Max-b.Max)) > rounding*min(a.Max-a.Min, b.Max-b.Min)
 }

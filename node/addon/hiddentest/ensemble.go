@@ -129,7 +129,7 @@ func (t *Test) SetFolds(rows []validation.Row) {
 // would be a leak. If the card does not have it, it is taken from the predictions of the owner's model (own).
 func (t *Test) baselinePrediction(card ml.Card, own predictionSet) (answer string) {
 	switch {
-	case t.isNumber && card.Number.Min != card.Number.Max:
+	case t.isNumber && (card.Number.Min != card.Number.Max || card.Number.Support > 0):
 		return ml.Number(card.Number.Typical).String()
 	case !t.isNumber && card.Facts != nil && card.Facts.Always != "":
 		return card.Facts.Always

@@ -121,6 +121,9 @@ func (m mailedModel) ownerAmong(members map[identity.ID]namedCard) (_ identity.I
 func (m mailedModel) hasTableOf(other *team.Card) bool {
 	own := m.Profile
 	sameRange := func(a, b ml.Column) bool {
+		if a.Support != b.Support { // the ranges are trimmed differently
+			return a.Name == b.Name && own.Groups.SameTable(other.Groups)
+		}
 		return a.Name == b.Name && a.Min == b.Min && a.Max == b.Max && a.Typical == b.Typical
 	}
 	if own.Rows != other.Rows || own.Target != other.Target || !slices.EqualFunc(own.Columns, other.Columns, sameRange) {

@@ -76,6 +76,13 @@ func Open(ctx context.Context, m *machine.Machine, address string) *Model {
 // Card implements ml.Model.
 func (m *Model) Card() ml.Card { return m.card.Card }
 
+// WithExtremesOf implements ml.Trimmable.
+func (m *Model) WithExtremesOf(table ml.Card) ml.Model {
+	described := *m
+	described.card.Card = m.card.WithExtremesOf(table)
+	return &described
+}
+
 // Predict implements ml.Model. The model's exceptions are abstentions, and an error means that Python has not replied.
 func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
 	if err := ctx.Err(); err != nil {

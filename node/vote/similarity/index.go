@@ -74,6 +74,9 @@ func (k *Index) grouped(p *Summary) []ml.Column {
 	columns := slices.Concat(p.Centroids.ColumnsOf(p.Card), p.Centroids.Same)
 	for j, c := range columns {
 		columns[j] = c.WithPeerFormats(k.byKey[p.Names.Key(c.Name)]).AsSeen()
+		if !c.HasRange() { // as if it were constant
+			columns[j].Min, columns[j].Max = columns[j].Typical, columns[j].Typical
+		}
 	}
 	return columns
 }
@@ -142,7 +145,7 @@ func (k *Index) member(p *Summary, features int) weight.MemberData {
 				case c.Text:
 					group.Means[k.first[i]+k.categories[i][ml.FoldCategory(c.Values[w])]] = mean
 				default:
-					group.Means[k.first[i]] = k.scale(i, c.Min+mean*(c.Max-c.Min))
+					group.Means[k.first[i]] = k.scale(i, centroids.Unscale(&c, mean))
 				}
 			}
 			means = means[size:]
@@ -214,7 +217,7 @@ func (k *Index) Widen(columns []ml.Column) []ml.Column {
 	columns = slices.Clone(columns)
 	for i := range columns {
 		c := &columns[i]
-		if j := k.names.Find(c.Name); j >= 0 && !c.Text && !k.columns[j].Text {
+		if j := k.names.Find(c.Name); j >= 0 && !c.Text && !k.columns[j].Text && (c.HasRange() || k.columns[j].Min < k.columns[j].Max) {
 			c.Widen(k.columns[j])
 		}
 	}

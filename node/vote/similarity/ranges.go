@@ -62,7 +62,8 @@ func (k *Index) findBorders() (borders []border) {
 
 // beyond returns how far x lies past the border, as a fraction of this node's range.
 func (b border) beyond(x float64) float64 {
-	return min(b.side*(x-b.Max), b.side*(x-b.Min)) / (b.Max - b.Min)
+	extent := b.Extent()
+	return min(b.side*(x-extent.High), b.side*(x-extent.Low)) / extent.Width()
 }
 
 // Within returns 1 if the row's values are inside this node's training ranges, or just outside. The result falls to 0 as a

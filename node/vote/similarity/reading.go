@@ -40,7 +40,7 @@ func (k *Index) Read(card ml.Card, names input.Names, asked input.Rows) []ml.Row
 	out := slices.Clone(asked.For(card, names))
 	for i, row := range out {
 		for j, v := range row {
-			mayRead := func(c *ml.Column) bool { return c.Min == c.Max && c.Date == "" || !c.IsUnparsable(v) }
+			mayRead := func(c *ml.Column) bool { return c.MayHoldText() && c.Date == "" || !c.IsUnparsable(v) }
 			if !mayRead(&card.Columns[j]) && !slices.ContainsFunc(team[j], mayRead) {
 				out[i] = slices.Clone(row)
 				out[i][j] = ml.Value{}.WithOriginal(v.Original())

@@ -2,6 +2,7 @@ package weight
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"caucus/ml"
@@ -33,7 +34,8 @@ func ImportanceOf(card ml.Card) Importance {
 		}
 	}
 	if card.Number != nil {
-		n.width = card.Number.Max - card.Number.Min
+		target := card.Number.Column()
+		n.width = target.Extent().Width()
 	}
 	return n
 }
@@ -133,7 +135,7 @@ func (n Importance) canRead(column int, v ml.Value) bool {
 	case n.isServer && c.MayBeCategory(v):
 		return true
 	case !c.Text:
-		return c.Min == c.Max || !c.IsUnparsable(v)
+		return c.MayHoldText() || !c.IsUnparsable(v)
 	case len(c.Values) == 0 || c.Hidden > 0 || slices.Contains(c.Values, word):
 		return true
 	}
@@ -148,10 +150,11 @@ func (n Importance) ExtraMargin(row ml.Row) (margin float64, column int) {
 	for j := 0; j < min(len(row), len(n.columns)) && n.width > 0; j++ {
 		c := &n.columns[j]
 		x, ok := row[j].Number()
-		if !ok || x >= c.Min && x <= c.Max || c.Min == c.Max || c.Date != "" {
+		if !ok || c.Min == c.Max || c.Date != "" {
 			continue
 		}
-		more := min(n.shares[j]*n.width*max(x-c.Max, c.Min-x)/(c.Max-c.Min), 1/tiny)
+		extent := c.Extent()
+		more := min(n.shares[j]*n.width*math.Abs(x-extent.Clip(x))/extent.Width(), 1/tiny)
 		margin += more
 		if more > largest {
 			largest, column = more, j

@@ -1,0 +1,243 @@
+package ml
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"sort"
+
+	"gonum.org/v1/gonum/stat/distuv"
+
+	"caucus/ml/table"
+)
+
+// The minimum and the maximum of a column are one person's values. So others get a trimmed range, from the k-th smallest
+// to the k-th largest value. A cut-off would reveal an extreme too, so limits are estimated from the trimmed range.
+
+// A Trimming says how a range was trimmed. It is empty for an exact range, and on cards that earlier releases stored.
+type Trimming struct {
+	Support   int     `json:"support,omitempty" description:"so many rows or persons, at least, lie at or beyond each end of the range"`
+	LowerTail float64 `json:"lower_tail,omitempty" description:"estimated reach of the values below min, in widths of the range"`
+	UpperTail float64 `json:"upper_tail,omitempty" description:"estimated reach of the values above max, in widths of the range"`
+	Unbounded bool    `json:"unbounded,omitempty" description:"the range spans too few rows to call a value implausible"`
+
+	extremes *extremes // nil unless this process has read the values
+}
+
+const maxTail = 1000
+
+func (t Trimming) isValid() bool {
+	return min(t.LowerTail, t.UpperTail) >= 0 && max(t.LowerTail, t.UpperTail) <= maxTail
+}
+
+// extremes has the trimmed ranges of a column, so that it can be trimmed further without its table.
+type extremes struct {
+	units  int    // how many persons or distinct rows have a value
+	ranges []Span // for the first of ranks; Low may exceed High
+}
+
+// ranks are the values of k for which extremes are kept. Another k is rounded up to the next.
+var ranks = []int{5, 6, 7, 8, 9, 10, 12, 15, 20, 25, 30, 40, 50, 75, 100, 150, 200, 300, 500, 1000}
+
+// WithExtremes returns c with what Redacted needs to trim its range. NaN is a missing value. units is nil, or is equal for
+// the rows that count once: those of one person, and copies.
+func (c Column) WithExtremes(values []float64, units []int32) Column {
+	lows, count := smallest(values, units, 1)
+	highs, _ := smallest(values, units, -1)
+	c.extremes = &extremes{units: count}
+	for _, k := range ranks {
+		if k <= count {
+			c.extremes.ranges = append(c.extremes.ranges, Span{lows[k-1], -highs[k-1]})
+		}
+	}
+	return c
+}
+
+// smallest returns the smallest values of sign*x in ascending order, one for each unit, and the number of units.
+func smallest(values []float64, units []int32, sign float64) (found []float64, count int) {
+	if units != nil {
+		values = smallestOfUnits(values, units, sign)
+	}
+	needed, limit := ranks[len(ranks)-1], math.Inf(1)
+	for _, x := range values {
+		if math.IsNaN(x) {
+			continue
+		}
+		count++
+		if sign*x < limit {
+			found = append(found, sign*x)
+		}
+		if len(found) == 2*needed { // sorting a million numbers is slow
+			slices.Sort(found)
+			found = found[:needed]
+			limit = found[needed-1]
+		}
+	}
+	slices.Sort(found)
+	return found, count
+}
+
+// smallestOfUnits returns each unit's value with the smallest sign*x, or NaN.
+func smallestOfUnits(values []float64, units []int32, sign float64) []float64 {
+	found := slices.Repeat([]float64{math.NaN()}, 1+int(slices.Max(units)))
+	for row, x := range values {
+		if unit := units[row]; math.IsNaN(found[unit]) || sign*x < sign*found[unit] {
+			found[unit] = x
+		}
+	}
+	return found
+}
+
+// at returns the range from the k-th smallest to the k-th largest value, and k rounded up to a rank.
+func (e *extremes) at(k int) (_ Span, rank int, ok bool) {
+	i := sort.SearchInts(ranks, k)
+	if i >= len(e.ranges) {
+		return Span{}, 0, false
+	}
+	return e.ranges[i], ranks[i], true
+}
+
+// shifted returns the extremes of the values times 10^power. e may be nil.
+func (e *extremes) shifted(power int) *extremes {
+	if e == nil {
+		return nil
+	}
+	moved := &extremes{units: e.units}
+	for _, r := range e.ranges {
+		moved.ranges = append(moved.ranges, Span{table.Shift(r.Low, power), table.Shift(r.High, power)})
+	}
+	return moved
+}
+
+// Trimmed returns c with a rounded range that rests on at least max(minRows, MinRows) rows or persons. If that range
+// would be empty, or the values are not known, c has only its median.
+func (c Column) Trimmed(minRows int) Column {
+	k := max(minRows, MinRows)
+	isConstant := c.Support == 0 && c.Min == c.Max
+	switch {
+	case c.Text || c.Picture:
+		return c
+	case c.extremes != nil && c.extremes.units < k:
+		c.removeRange()
+		return c
+	case isConstant, c.extremes == nil && c.Support >= k:
+		return c.rounded()
+	case c.extremes == nil:
+		return c.withoutRange(k, c.rounded().Typical)
+	}
+	span, rank, ok := c.extremes.at(k)
+	if ok {
+		c.Typical = min(max(c.Typical, min(span.Low, span.High)), max(span.Low, span.High))
+	}
+	hasManyRows := c.extremes.units >= 3*rank
+	switch {
+	case ok && span.Low == span.High && hasManyRows: // nearly constant
+		return c.withoutRange(k, c.Typical)
+	case !ok || span.Low >= span.High:
+		return c.withoutRange(k, c.roundedMedian())
+	}
+	c.Min, c.Max = span.Low, span.High
+	c = c.rounded()
+	c.Support = k
+	c.Unbounded = !hasManyRows
+	c.LowerTail = tail(c.Typical-c.Min, c.Max-c.Typical, rank, c.extremes.units)
+	c.UpperTail = tail(c.Max-c.Typical, c.Typical-c.Min, rank, c.extremes.units)
+	if inner, _, ok := c.extremes.at(2 * rank); ok && hasManyRows { // many equal values mark the end of a scale
+		if inner.Low == span.Low {
+			c.LowerTail = 0
+		}
+		if inner.High == span.High {
+			c.UpperTail = 0
+		}
+	}
+	return c
+}
+
+func (c Column) roundedMedian() float64 {
+	if c.Date != "" {
+		return roundAt(c.Typical, 2, math.Round)
+	}
+	return twoDigits(c.Typical)
+}
+
+func (c Column) withoutRange(support int, median float64) Column {
+	c.removeRange()
+	c.Support = support
+	c.Typical = median
+	return c
+}
+
+func (c *Column) removeRange() {
+	c.Min, c.Max, c.Typical = 0, 0, 0
+	c.Trimming = Trimming{extremes: c.extremes}
+}
+
+// tail estimates how far the most extreme of n values lies beyond the k-th, in widths of the trimmed range. near is the
+// distance from the median to that end of the range, and far to the other. It fits a log-normal distribution to the three
+// points. docs/development/decisions/diagnostics.md has the measurements.
+func tail(near, far float64, k, n int) float64 {
+	const minSigma, maxSigma = 0.01, 1
+	const noise = 4 // a range that spans few values may be narrow by chance
+	inside := max(1, n-2*k+1)
+	end := distuv.UnitNormal.Quantile(0.5 + float64(inside)/float64(2*(n+1)))
+	extreme := distuv.UnitNormal.Quantile(1 - 0.5/float64(n+1))
+	sigma := min(max(math.Log(near/far)/end, minSigma), maxSigma)
+	growth := math.Expm1(sigma*extreme)/math.Expm1(sigma*end) - 1
+	widths := max(near/(near+far), 0.5) * growth * (1 + noise/float64(inside))
+	return min(RoundSignificant(widths, 1), maxTail) // more digits would tell n
+}
+
+// Extent estimates the range of all training values from the trimmed one. Without a range, both ends are the median.
+func (c *Column) Extent() Span {
+	if !c.HasRange() {
+		return Span{c.Typical, c.Typical}
+	}
+	width := c.Max - c.Min
+	return Span{c.Min - c.LowerTail*width, c.Max + c.UpperTail*width}
+}
+
+// Column describes the target as if it were a feature.
+func (card *NumberCard) Column() Column {
+	return Column{Min: card.Min, Max: card.Max, Typical: card.Typical, Trimming: card.Trimming, Form: card.Form}
+}
+
+// WithRange returns a copy of the card with the range and the median of c.
+func (card *NumberCard) WithRange(c Column) *NumberCard {
+	changed := *card
+	changed.NonNegative = card.IsNonNegative()
+	changed.Min, changed.Max, changed.Typical = c.Min, c.Max, c.Typical
+	changed.Trimming = c.Trimming
+	return &changed
+}
+
+// Trimmed returns c with the ranges of its features and its target trimmed: see Column.Trimmed.
+func (c Card) Trimmed(minRows int) Card {
+	c.Columns = slices.Clone(c.Columns)
+	for j, column := range c.Columns {
+		if cmp.Or(column.Filled, c.Rows) > 0 { // other ranges are examples of an app, or from a teammate's card
+			c.Columns[j] = column.Trimmed(minRows)
+		}
+	}
+	if c.Number != nil && (c.Rows > 0 || c.Number.extremes != nil) {
+		c.Number = c.Number.WithRange(c.Number.Column().Trimmed(minRows))
+	}
+	return c
+}
+
+// WithExtremesOf returns c with the extremes of the features of the same name, and of the target, on the card of its table.
+func (c Card) WithExtremesOf(other Card) Card {
+	c.Columns = slices.Clone(c.Columns)
+	byName := map[string]*extremes{}
+	for _, column := range other.Columns {
+		byName[column.Name] = column.extremes
+	}
+	for j, column := range c.Columns {
+		c.Columns[j].extremes = byName[column.Name]
+	}
+	if c.Number != nil && other.Number != nil {
+		number := *c.Number
+		number.extremes = other.Number.extremes
+		c.Number = &number
+	}
+	return c
+}
