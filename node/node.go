@@ -39,7 +39,6 @@ type Node struct {
 	log     *slog.Logger
 
 	switches     privacy.Switches
-	drop         []string // the columns of --drop
 	mailedFiles  []string // the files of --with
 	privacyFlags string   // flags that the invitation passes on to teammates
 
@@ -72,7 +71,9 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 		joined:      make(chan error, 1),
 		mailedFiles: c.MailedFiles,
 	}
-	n.switches, n.drop, n.privacyFlags, n.addOns = c.Switches, c.Drop, c.privacyFlags(), noAddOns
+	n.switches = c.Switches
+	n.privacyFlags = c.privacyFlags()
+	n.addOns = noAddOns
 	started := n // keep the pointer for the clean-up: "return nil, err" sets n to nil before the deferred call runs
 	defer func() {
 		if err != nil {
@@ -173,6 +174,7 @@ func (n *Node) newTeam(c Config) (err error) {
 	}
 	n.team = team.New(n.cluster, n.folder, n.log, c.Model, c.card())
 	n.onClose(n.team.Close)
+	n.keepDroppedLocal(c)
 	n.team.Overrule(c.Trust, c.Weights, strings.TrimPrefix(n.url, "http://"))
 	n.cluster.SetGate(n.sent.Gate(c.Switches, n.team))
 	n.recent = history.NewRecent(n.cluster, n.events)

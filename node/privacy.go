@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"caucus/cluster/identity"
-	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/addon/lend"
 	"caucus/node/api"
@@ -118,15 +117,17 @@ func (c Config) PrivacyFacts() privacy.Facts {
 	return f
 }
 
-// droppedInputsNote warns if input rows would take dropped columns to the teammate m. Otherwise it returns "".
-func (n *Node) droppedInputsNote(v *team.View, m *team.Member) string {
-	names := n.switches.DroppedInputs(m, v.Self.Card.Card, n.drop)
-	if names == nil {
-		return ""
+// keepDroppedLocal makes the dropped columns blank in all rows that go to members.
+func (n *Node) keepDroppedLocal(c Config) {
+	if len(c.Drop) == 0 {
+		return
 	}
-	const text = "its model uses columns that you have dropped: %s. It gets them from any row or file that you predict or evaluate. " +
-		"Remove them from your inputs, or keep inputs on this machine (--here)"
-	return fmt.Sprintf(text, phrase.Names(names))
+	drop := c.Drop
+	var kept []string
+	if c.Table != nil {
+		kept = ml.Names(c.Table.Columns)
+	}
+	n.team.KeepLocal(func(features []ml.Column) []string { return privacy.BlankFeatures(features, drop, kept) })
 }
 
 // countSentRows makes the privacy counter record all rows sent to a remote model server, even test rows at startup.

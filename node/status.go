@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"caucus/cluster/identity"
 	"caucus/cluster/session"
 	"caucus/internal/advice"
 	"caucus/internal/phrase"
@@ -26,11 +25,6 @@ func (n *Node) members(view *team.View) api.Members {
 	members := n.recent.Members(view)
 	if note, _ := n.addOns.namesNote(); note != "" {
 		members[0].Notes = append(members[0].Notes, note)
-	}
-	for i := 1; i < len(members); i++ {
-		if note := n.droppedInputsNote(view, view.Member(identity.ID(members[i].ID))); note != "" {
-			members[i].Notes = append(members[i].Notes, note)
-		}
 	}
 	reply := api.Members{
 		Self: string(n.cluster.Self().ID), JoinLink: n.JoinLink(), Invitation: n.invitation(members), Members: members,

@@ -6,7 +6,6 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/input"
 	"caucus/node/team"
 )
 
@@ -38,7 +37,9 @@ func (r *Round) fallBackToLiveModel(m *team.Member, rows []ml.Row) (_ *team.Memb
 		found.OnlyByID = byCells.CountUnknown(rows) - found.NotLent
 	}
 	if found.NotLent > 0 && r.IsBulk() {
-		found.Differing = answers.DifferingColumn(rows)
+		if column := answers.DifferingColumn(rows); r.MayName(column) {
+			found.Differing = column
+		}
 	}
 	return matched, found
 }
@@ -51,10 +52,11 @@ func (r *Round) HasIDs() bool { return r.ids() != nil }
 
 // WithoutLentPredictions returns the outcome for a member whose node cannot be asked, and whose stored predictions
 // cover none of the rows.
-func WithoutLentPredictions(m *team.Member, found Lookup, asked input.Rows) Voter {
+func (r *Round) WithoutLentPredictions(m *team.Member, found Lookup) Voter {
 	v := Voter{Member: m.VotingWith(nil), Outcome: api.Offline, Reason: "its lent predictions cover only other rows", Lookup: found}
-	lacking := m.Lacking(asked.Filled())
-	if i := slices.IndexFunc(lacking, m.Model.(team.LentPredictions).Needs); i >= 0 {
+	lacking := m.Lacking(r.Rows.Filled())
+	i := slices.IndexFunc(lacking, m.Model.(team.LentPredictions).Needs)
+	if i >= 0 && r.MayName(m.Columns[lacking[i]].Name) {
 		v.Reason += fmt.Sprintf(", or matching them needs the column %.60s", m.Columns[lacking[i]].Name)
 	}
 	if m.Online {

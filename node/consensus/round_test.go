@@ -83,7 +83,7 @@ func notesOn(r *consensus.Round) []string { return wording.Notes(r, r.Count(0)).
 // predictAlone returns the reply of /predict.
 func predictAlone(t *testing.T, v *team.View, member string, x float64) api.Prediction {
 	rows := input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(x)}}}
-	one, err := consensus.AskOne(t.Context(), v, member, rows, false)
+	one, err := consensus.AskOne(t.Context(), v, member, rows, consensus.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -184,7 +184,7 @@ func TestPredictWaitsLongerForTheOwnModel(t *testing.T) {
 	}{{-1, "a", 30 * time.Second}, {-60, "a", time.Minute}, {-1, "b", 1505 * time.Millisecond}} {
 		synctest.Test(t, func(t *testing.T) {
 			v, start := teamOf(0, c.own, -1), time.Now()
-			_, err := consensus.AskOne(t.Context(), v, c.id, input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(10)}}}, false)
+			_, err := consensus.AskOne(t.Context(), v, c.id, input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(10)}}}, consensus.Options{})
 			if err == nil || err.Error() != c.id+" did not respond in time" || time.Since(start) != c.want {
 				t.Errorf("%+v: after %v: %v", c, time.Since(start), err)
 			}

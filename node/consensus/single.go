@@ -20,11 +20,12 @@ type Single struct {
 	Ballots []vote.Ballot
 	IsUsual bool     // as in a Round
 	Given   []ml.Row // the rows in the order of the member's columns
+	IsOwner bool     // the client has the password
 }
 
 // AskOne asks one member, or this node itself if id is empty. Label indexes refer to the whole team's labels, so that a
-// script that calls /predict on several nodes can compare their predictions.
-func AskOne(ctx context.Context, view *team.View, id string, asked input.Rows, here bool) (*Single, error) {
+// script that calls /predict on several nodes can compare their predictions. Of the options, only Here and IsOwner apply.
+func AskOne(ctx context.Context, view *team.View, id string, asked input.Rows, o Options) (*Single, error) {
 	m := view.Self
 	if id != "" {
 		if m = view.Member(identity.ID(id)); m == nil || m.Profile == nil {
@@ -32,7 +33,7 @@ func AskOne(ctx context.Context, view *team.View, id string, asked input.Rows, h
 		}
 		m = m.VotingWith(nil)
 	}
-	if here {
+	if o.Here {
 		var whyNot string
 		if m, whyNot = view.LocalVoter(m); whyNot != "" {
 			return nil, fmt.Errorf("here=true keeps the row on this machine, so %s is not queried: %s. Use /consensus", m.Name, whyNot)
@@ -41,12 +42,17 @@ func AskOne(ctx context.Context, view *team.View, id string, asked input.Rows, h
 	if m.OtherTask != "" && (asked.AreImages() || m.IsImageModel()) {
 		return nil, fmt.Errorf("%s is not queried: %s", m.Name, m.OtherTask)
 	}
-	s := &Single{Member: m, Given: asked.Values, IsUsual: m.OtherTask == "" && view.NeedsNoConversion(asked)}
+	s := &Single{Member: m, Given: asked.Values, IsOwner: o.IsOwner}
+	s.IsUsual = m.OtherTask == "" && view.NeedsNoConversion(asked)
 	if !s.IsUsual {
 		s.Given = view.Similarity().Read(m.Card.Card, m.Names, asked)
 	}
+	s.Given = m.Received(s.Given)
 	var err error
 	s.Ballots, err = voteAlone(ctx, view, m, s.Given)
+	if !o.IsOwner {
+		view.HideReasons(m, s.Ballots)
+	}
 	return s, err
 }
 

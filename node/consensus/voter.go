@@ -76,6 +76,7 @@ func (r *Round) askVoter(ctx, limited context.Context, v *Voter, given []ml.Row)
 	if !r.prepare(v, given) {
 		return
 	}
+	given = v.Received(given)
 	err := r.timeVote(ctx, limited, v, given)
 	r.setOutcome(limited, v, given, err)
 }
@@ -83,6 +84,9 @@ func (r *Round) askVoter(ctx, limited context.Context, v *Voter, given []ml.Row)
 // setOutcome interprets v's ballots, or the error of its vote.
 func (r *Round) setOutcome(limited context.Context, v *Voter, given []ml.Row, err error) {
 	m, ballots := v.Member, v.Ballots
+	if !r.Options.IsOwner {
+		r.View.HideReasons(m, ballots)
+	}
 	switch {
 	case errors.Is(err, errSkipped):
 		v.Outcome, v.Reason = api.Timeout, err.Error()
@@ -138,7 +142,7 @@ func (r *Round) prepare(v *Voter, given []ml.Row) bool {
 	case whyNot != "":
 		*v = Voter{Member: m, Outcome: api.NotAsked, Reason: "because " + whyNot}
 	case found.NotLent > 0 && found.NotLent == len(given):
-		*v = WithoutLentPredictions(m, found, r.Rows)
+		*v = r.WithoutLentPredictions(m, found)
 	case !m.CanVote():
 		*v = Voter{Member: m, Lookup: found}
 		v.Outcome, v.Reason = m.Absence()

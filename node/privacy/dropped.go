@@ -20,6 +20,22 @@ func DroppedFeatures(features []ml.Column, drop, kept []string) (names []string)
 	return names
 }
 
+// BlankFeatures returns the features of another member's model that must get no value from this node. Besides those of
+// DroppedFeatures, these are the categorical ones into which a dropped one-hot column would be decoded.
+func BlankFeatures(features []ml.Column, drop, kept []string) []string {
+	names := DroppedFeatures(features, drop, kept)
+	dropped := input.Rows{Names: input.NewNames(namesIn(drop))}
+	keptNames := input.NewNames(kept)
+	for _, c := range features {
+		alone := []ml.Column{c}
+		isDecoded := func(name string) bool { return dropped.IsDummyFor(name, alone, input.NewNames(ml.Names(alone))) }
+		if keptNames.Find(c.Name) < 0 && slices.ContainsFunc(dropped.List, isDecoded) {
+			names = append(names, c.Name)
+		}
+	}
+	return names
+}
+
 // OneHotFeatures returns those results of DroppedFeatures that drop does not name directly.
 func OneHotFeatures(dropped, drop []string) []string {
 	candidates := namesIn(drop)

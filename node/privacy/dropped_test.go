@@ -57,26 +57,6 @@ func TestLabelledRowsStayDistinctAfterColumnDrop(t *testing.T) {
 	}
 }
 
-func TestTheOwnerIsToldWhoGetsDroppedColumnsOfInputs(t *testing.T) {
-	t.Parallel()
-	for name, here := range map[string]bool{"inputs leave": false, "inputs stay": true} {
-		simulation.RunCase(t, name, func(t *simulation.T) {
-			config := learning(t, "ana", "weight,diagnosis\n"+strings.Repeat("50,well\n90,ill\n", 10), "diagnosis")
-			config.Drop, config.Here = []string{"Pulse", "name"}, here
-			ana := start(t, config)
-			start(t, lab(t, "bo", patients(2, 60)), ana)
-			eventually(t, "2", func() any { return ana.NumPresent() })
-			told := ana.asOwner("GET /privacy") + ana.asOwner("GET /members")
-			if here {
-				lacks(t, told, `(columns|dropped|them): pulse`)
-			} else {
-				has(t, told, "bo also gets these dropped columns, if an input has them: pulse.", "bo uses these dropped columns: pulse.",
-					"columns that you have dropped: pulse.")
-			}
-		})
-	}
-}
-
 func TestDuplicateLabelledRowsInOneFileStayDistinct(t *testing.T) {
 	simulation.Run(t, testDuplicateLabelledRowsInOneFileStayDistinct)
 }

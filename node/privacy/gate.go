@@ -8,10 +8,8 @@ package privacy
 import (
 	"errors"
 	"fmt"
-	"slices"
 
 	"caucus/cluster"
-	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/team"
 )
@@ -25,16 +23,6 @@ type Switches struct {
 
 // ReportsGain reports whether teammates get this node's scores alone and together. groups is the value of --groups.
 func (s Switches) ReportsGain(groups int) bool { return s.SendsRows && !s.Here && groups > 0 }
-
-// DroppedInputs returns the features of the teammate m that this node has dropped, but still sends if an input row has them.
-// own is this node's model card.
-func (s Switches) DroppedInputs(m *team.Member, own ml.Card, drop []string) []string {
-	if s.Here || len(drop) == 0 || !m.SharesTask() || m.IsMailed() {
-		return nil
-	}
-	kept := slices.DeleteFunc(ml.Names(own.Columns), func(name string) bool { return slices.Contains(own.Dropped, name) })
-	return DroppedFeatures(m.Columns, drop, kept)
-}
 
 var (
 	errHere    = errors.New("this node keeps its rows on its machine")

@@ -92,9 +92,6 @@ func (f Facts) DropMore() string {
 	return f.With("drop", shell.Columns(append(slices.Clone(f.Drop), "COLUMN")))
 }
 
-// DroppedFor is DroppedInputs for the node of the report.
-func (f Facts) DroppedFor(m *team.Member) []string { return f.DroppedInputs(m, f.Card.Card, f.Drop) }
-
 // ChecksLeaks reports whether the model card has the result of a notebook's check for target leakage, or may get one when
 // cross-validation ends.
 func (f Facts) ChecksLeaks() bool {

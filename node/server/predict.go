@@ -36,7 +36,8 @@ func (s *Server) predict(c *gin.Context) (any, error) {
 // askOne asks this node's model, or the member in the path /via/:id.
 func (s *Server) askOne(c *gin.Context, v *team.View, asked input.Rows, here bool) (*consensus.Single, error) {
 	id := c.Param("id")
-	one, err := consensus.AskOne(c.Request.Context(), v, id, asked, here)
+	o := consensus.Options{Here: here, IsOwner: s.HasPassword(c.Request)}
+	one, err := consensus.AskOne(c.Request.Context(), v, id, asked, o)
 	switch {
 	case errors.Is(err, queue.ErrBusy):
 		return nil, problem(http.StatusServiceUnavailable, err.Error())

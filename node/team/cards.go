@@ -82,7 +82,7 @@ func (t *Team) fetchCard(ctx context.Context, m *Member) error {
 	if err := cmp.Or(err, card.Check()); err != nil {
 		t.Log.Debug("model card refused", "member", m.Name, "error", err)
 	} else {
-		p = NewProfile(card, m.Version, &remote{team: t, id: m.ID, card: card})
+		p = NewProfile(card, m.Version, t.newRemote(m.ID, card))
 	}
 	t.Update(func(f *Facts) { f.Cards[m.ID] = p })
 	return nil
@@ -172,7 +172,7 @@ func (t *Team) loadCards(model ml.Model, own Card) {
 	t.facts.Cards = map[identity.ID]*Profile{}
 	for id, k := range saved {
 		if k.Card.Check() == nil {
-			t.facts.Cards[id] = NewProfile(k.Card, k.Version, &remote{team: t, id: id, card: k.Card})
+			t.facts.Cards[id] = NewProfile(k.Card, k.Version, t.newRemote(id, k.Card))
 		}
 	}
 	self := t.Folder.Key().ID()

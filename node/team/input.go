@@ -67,9 +67,9 @@ func (v *View) OfflineExpert(row input.Rows) string {
 	return ""
 }
 
-// HasColumn reports whether any voter has a column with this name.
+// HasColumn reports whether any voter gets a column with this name.
 func (v *View) HasColumn(name string) bool {
-	return slices.ContainsFunc(v.Voters, func(m *Member) bool { return m.Profile != nil && (m.Names.Has(name) || m.isConstant(name)) })
+	return slices.ContainsFunc(v.Voters, func(m *Member) bool { return m.Profile != nil && (m.Receives(name) || m.isConstant(name)) })
 }
 
 // Decodes reports whether a column of the asked rows is one-hot, and some voter gets a category in its place.
@@ -77,4 +77,13 @@ func (v *View) Decodes(asked input.Rows, name string) bool {
 	return slices.ContainsFunc(v.Voters, func(m *Member) bool {
 		return m.Profile != nil && asked.IsDummyFor(name, m.Columns, m.Names)
 	})
+}
+
+// IsRead reports whether some voter gets a column of the asked rows, as it is or decoded. For a client without the password,
+// only this node's card counts.
+func (v *View) IsRead(asked input.Rows, name string, isOwner bool) bool {
+	if isOwner {
+		return v.HasColumn(name) || v.Decodes(asked, name)
+	}
+	return v.Schema.Names.Has(name) || asked.IsDummyFor(name, v.Schema.Columns, v.Schema.Names)
 }

@@ -8,7 +8,9 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/vote"
 )
 
 type contentKindKey struct{}
@@ -69,4 +71,25 @@ func (v *View) LocalVoter(m *Member) (_ *Member, whyNot string) {
 		return m, "it has not lent its model"
 	}
 	return m.VotingWith(m.Lent), ""
+}
+
+// IsOnCard reports whether this node's model card has a column. Clients without the password are told of no other.
+func (v *View) IsOnCard(column string) bool { return v.Schema.Names.Find(column) >= 0 }
+
+// HideReasons replaces m's reasons for abstaining, for a client without the password, if they could be about a column that
+// is not on this node's card. A reason is free text from another node, which cannot know what this node hides.
+func (v *View) HideReasons(m *Member, ballots []vote.Ballot) {
+	abstains := func(b vote.Ballot) bool { return b.Abstain != "" }
+	isHidden := func(c ml.Column) bool { return !v.IsOnCard(c.Name) }
+	if m.ID == v.Self.ID || !slices.ContainsFunc(ballots, abstains) {
+		return
+	}
+	if m.IsImageModel() || !slices.ContainsFunc(m.Columns, isHidden) {
+		return
+	}
+	for i := range ballots {
+		if abstains(ballots[i]) {
+			ballots[i].Abstain = "the reason is shown only with the password"
+		}
+	}
 }

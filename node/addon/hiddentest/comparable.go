@@ -169,3 +169,12 @@ func (r result) note() string {
 	add(r.NotNow != "", "the score is from its last submission, because now "+r.NotNow)
 	return strings.Join(notes, "; ")
 }
+
+// withoutColumns returns r for a guest, whose node may not have the columns that r's caveats name.
+func (r result) withoutColumns() result {
+	r.Lacks = ""
+	if r.Mismatch != "" {
+		r.Mismatch = "it was scored before the test changed"
+	}
+	return r
+}

@@ -91,6 +91,9 @@ func (k *scorekeeper) board(to Audience) *api.Board {
 		if id == v.Self.ID { // use this node's current name: after a rename, r has the old one until the next measurement
 			r.Name = board.Keeper
 		}
+		if to == Guests {
+			r = r.withoutColumns()
+		}
 		entry := r.entry(id, board.IsNumber, isOwner)
 		entry.Away = m == nil || !m.Online
 		board.Entries = append(board.Entries, entry)

@@ -77,8 +77,7 @@ func (e explainer) explain(ctx context.Context) {
 	}
 }
 
-// missingFeatures returns the features that an explained model reads and the row lacks. A stranger is told only names
-// that are in the request or in this node's card.
+// missingFeatures returns the features that an explained model reads and the row lacks.
 func (e explainer) missingFeatures(varied *consensus.Round) []string {
 	given := e.round.Rows.Filled()
 	missing := input.NewNames(nil)
@@ -87,8 +86,7 @@ func (e explainer) missingFeatures(varied *consensus.Round) []string {
 			continue
 		}
 		for _, c := range given.Lacks(v.Columns, v.Names) {
-			mayName := e.round.Options.IsOwner || e.round.Rows.Has(c.Name) || e.round.View.Self.Names.Has(c.Name)
-			if mayName && !given.Has(c.Name) && !missing.Has(c.Name) {
+			if e.round.MayName(c.Name) && !given.Has(c.Name) && !missing.Has(c.Name) {
 				missing.Add(c.Name)
 			}
 		}
@@ -101,7 +99,7 @@ func (e explainer) missingFeatures(varied *consensus.Round) []string {
 func (e explainer) explainedFeatures() (features []shapley.Feature) {
 	for j, name := range e.round.Rows.List {
 		isTarget := ml.ColumnKey(name) == ml.ColumnKey(e.round.View.Self.Target)
-		isRead := e.round.View.HasColumn(name) || e.round.View.Decodes(e.round.Rows, name)
+		isRead := e.round.View.IsRead(e.round.Rows, name, e.round.Options.IsOwner)
 		if isRead && !isTarget && e.round.Rows.HasValue(j) {
 			features = append(features, shapley.Feature{Index: j, Column: e.describeColumn(name)})
 		}
@@ -165,7 +163,7 @@ func (e explainer) askVariants(ctx context.Context, rows []ml.Row) *consensus.Ro
 		if v := &varied.Voters[i]; v.WasBusyForSome() {
 			v.Outcome = api.Busy
 		} else if v.NotLent > 0 {
-			*v = consensus.WithoutLentPredictions(v.Member, v.Lookup, e.round.Rows)
+			*v = e.round.WithoutLentPredictions(v.Member, v.Lookup)
 		}
 	}
 	return varied

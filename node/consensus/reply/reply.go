@@ -3,6 +3,7 @@ package reply
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"caucus/node/api"
@@ -116,7 +117,7 @@ func voteOf(r *consensus.Round, v *consensus.Voter) api.Vote {
 		out.Read = new(roundToPercent(1 - b.MissingShare))
 	}
 	if b.MissingShare > 0.1 || v.LacksKeyColumn {
-		out.Lacks = v.Lacks
+		out.Lacks = slices.DeleteFunc(slices.Clone(v.Lacks), func(name string) bool { return !r.MayName(name) })
 	}
 	out.Label = wording.Label(classes, b.Label, b.Predicted(), b.Margin)
 	if len(classes) == 0 {

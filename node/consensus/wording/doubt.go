@@ -3,6 +3,7 @@ package wording
 import (
 	"fmt"
 	"math"
+	"slices"
 
 	"caucus/internal/phrase"
 	"caucus/ml"
@@ -36,9 +37,12 @@ func Doubt(r *consensus.Round, result consensus.Result) string {
 		names := r.NamesOf(func(v *consensus.Voter) bool { return v.Skipped })
 		return "the prediction could change with " + phrase.Few(names) + ", skipped as slow"
 	case consensus.Implausible:
+		if !r.MayName(d.Features[0]) {
+			return "a value is far outside every known training range"
+		}
 		return d.Features[0] + " is far outside every known training range"
 	case consensus.KeyFeatureMissing:
-		return reliesOn(d.Features)
+		return reliesOn(slices.DeleteFunc(slices.Clone(d.Features), func(name string) bool { return !r.MayName(name) }))
 	case consensus.SelfWeightDecides:
 		return "for anyone's rows, the ensemble predicts " + anyones(r, result)
 	case consensus.LowProbability:

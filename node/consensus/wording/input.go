@@ -19,6 +19,18 @@ import (
 // MaxNotes limits the notes of one check, and those that are gathered over the parts of a file.
 const MaxNotes = 8
 
+// A request is the rows that a client has asked a team about.
+type request struct {
+	view    *team.View
+	asked   input.Rows
+	isOwner bool
+}
+
+func (s subject) request() request { return request{s.View, s.Rows, s.Options.IsOwner} }
+
+// mayName is consensus.Round.MayName.
+func (q request) mayName(column string) bool { return q.isOwner || q.view.IsOnCard(column) }
+
 func ignoredParts(s subject) note.List { return note.Warnings(s.Rows.Notes...).Public() }
 
 func ignoredThreshold(s subject) note.List {
@@ -32,10 +44,11 @@ func inputValues(s subject) note.List {
 	if s.IsUsual {
 		return nil
 	}
-	return inputNotes(s.View, s.Rows)
+	return s.request().inputNotes()
 }
 
-func inputNotes(view *team.View, asked input.Rows) note.List {
+func (q request) inputNotes() note.List {
+	view, asked := q.view, q.asked
 	if asked.AreImages() {
 		return nil
 	}
@@ -46,6 +59,7 @@ func inputNotes(view *team.View, asked input.Rows) note.List {
 		case asked.IsTarget(j):
 		case view.Self.RowIDs != nil && j == asked.Find(view.Self.IDColumn()): // new ids are expected
 		case !asked.HasValue(j) && (view.HasColumn(name) || !asked.FromFile): // skip empty columns, except a file's that no model uses
+		case view.HasColumn(name) && !q.mayName(name):
 		case view.HasColumn(name):
 			values = append(values, valueNote(view.Voters, asked, j), note.Note{Text: utcNote(view.Voters, asked, j)})
 		case view.Decodes(asked, name):
@@ -55,10 +69,10 @@ func inputNotes(view *team.View, asked input.Rows) note.List {
 	}
 	values = slices.DeleteFunc(values, func(n note.Note) bool { return n.Text == "" })
 	notes := slices.Concat(
-		oneHotNotes(view, asked),
-		markerNotes(view.Voters, asked),
+		q.oneHotNotes(),
+		q.markerNotes(),
 		values.Public(),
-		unusedNotes(view, asked, unused[:min(len(unused), MaxNotes)]),
+		q.unusedNotes(unused[:min(len(unused), MaxNotes)]),
 	)
 	slices.SortStableFunc(notes, func(a, b note.Note) int { return cmp.Compare(a.Severity, b.Severity) }) // hints displace no warning
 	return notes[:min(len(notes), MaxNotes)]
@@ -66,7 +80,8 @@ func inputNotes(view *team.View, asked input.Rows) note.List {
 
 // unusedNotes names the columns that no model receives. They are a warning only beside a missing feature, since one of
 // them may be that feature under another name.
-func unusedNotes(view *team.View, asked input.Rows, unused []string) (notes note.List) {
+func (q request) unusedNotes(unused []string) (notes note.List) {
+	view, asked := q.view, q.asked
 	if text := asked.NumberingHint(view.Self.Card.Card, unused); text != "" {
 		return note.Warnings(text).Public()
 	}
@@ -87,7 +102,7 @@ func unusedNotes(view *team.View, asked input.Rows, unused []string) (notes note
 	}
 	if others != nil {
 		n := note.UnusedColumns.With("columns", others)
-		absent := lackOf(view, view.Self, asked).features
+		absent := q.lackOf(view.Self).features
 		mayBeRenamed := len(absent) > 0 && typoOf(view, asked, absent) == "" // missingFeatures names a typo
 		if !mayBeMisspelt && !mayBeRenamed {
 			n = n.AsHint()
@@ -98,9 +113,9 @@ func unusedNotes(view *team.View, asked input.Rows, unused []string) (notes note
 }
 
 // oneHotNotes warns of one-hot columns that no model takes as they are. Decoding them loses information.
-func oneHotNotes(view *team.View, asked input.Rows) note.List {
-	for _, name := range asked.List {
-		if !view.HasColumn(name) && view.Decodes(asked, name) {
+func (q request) oneHotNotes() note.List {
+	for _, name := range q.asked.List {
+		if !q.view.HasColumn(name) && q.view.IsRead(q.asked, name, q.isOwner) {
 			return note.List{note.OneHot.With("column", name)}
 		}
 	}
@@ -126,15 +141,19 @@ func utcNote(voters []*team.Member, asked input.Rows, column int) string {
 
 // markerNotes says that cells such as NA in a file's text columns go as missing values to a model server without a training
 // table. Nothing tells whether they are categories.
-func markerNotes(voters []*team.Member, asked input.Rows) note.List {
+func (q request) markerNotes() note.List {
+	asked := q.asked
 	var members, columns []string
-	for _, m := range voters {
+	for _, m := range q.view.Voters {
 		if !asked.FromFile || m.Profile == nil || !m.IsServer() || m.Digest != "" || m.Groups != nil {
 			continue
 		}
 		for j, name := range asked.List {
 			c := m.Column(name)
 			if c == nil || !c.Text && !c.IsUntyped() {
+				continue
+			}
+			if !q.mayName(name) || !m.Receives(name) {
 				continue
 			}
 			isText := func(row ml.Row) bool { _, ok := row[j].Text(); return ok }

@@ -3,6 +3,7 @@ package wording
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"caucus/internal/advice"
 	"caucus/internal/phrase"
@@ -22,13 +23,17 @@ type lack struct {
 }
 
 // lackOf finds the columns that a batch does not have. A single row lacks none: its user left them out on purpose.
-func lackOf(view *team.View, m *team.Member, asked input.Rows) lack {
+func (q request) lackOf(m *team.Member) lack {
+	view, asked := q.view, q.asked
 	l := lack{Member: m}
 	isByID := m.Profile != nil && m.LentInUse.IsPredictions() && m.RowIDs != nil && view.Self.RowIDs != nil
 	if !asked.IsBatch() || asked.AreImages() || m.Profile == nil || isByID { // an id needs no other column
 		return l
 	}
-	l.features = asked.MissingFor(m.Card.Card, m.Names)
+	l.features = slices.DeleteFunc(asked.MissingFor(m.Card.Card, m.Names), func(feature string) bool {
+		name := strings.TrimSuffix(feature, input.AsNumber)
+		return !q.mayName(name) || !m.Receives(name)
+	})
 	l.isKey = m.ID == view.Self.ID && slices.ContainsFunc(asked.Lacks(m.Columns, m.Names), input.IsKeyFeature)
 	return l
 }
@@ -36,6 +41,10 @@ func lackOf(view *team.View, m *team.Member, asked input.Rows) lack {
 // addKey adds a feature that the model relies on, and that most rows have no value for.
 func (l *lack) addKey(feature string) {
 	l.isKey = true
+	if !l.Receives(feature) {
+		l.features = append(l.features, feature+" (dropped)")
+		return
+	}
 	if !slices.Contains(l.features, feature) && !slices.Contains(l.features, feature+input.AsNumber) {
 		l.features = append(l.features, feature)
 		l.isEmpty = true
@@ -51,9 +60,9 @@ func missingFeatures(s subject) note.List {
 	for i, m := range s.View.Voters {
 		lacks[i].Member = m
 		if !s.IsUsual {
-			lacks[i] = lackOf(s.View, m, s.Rows)
+			lacks[i] = s.request().lackOf(m)
 		}
-		if v := &s.Voters[i]; v.LacksKeyColumn {
+		if v := &s.Voters[i]; v.LacksKeyColumn && s.MayName(v.Lacks[0]) {
 			lacks[i].addKey(v.Lacks[0])
 		}
 	}
@@ -111,8 +120,12 @@ func fixFor(view *team.View, asked input.Rows, m *team.Member) *advice.Advice {
 	return nil
 }
 
-// reliesOn words the doubt about a single row: "a model relies on age, which is missing". Pass one name per model.
+// reliesOn words the doubt about a single row: "a model relies on age, which is missing". Pass one name per model,
+// as far as the client may be told.
 func reliesOn(names []string) string {
+	if len(names) == 0 {
+		return "a model relies on a feature that is missing"
+	}
 	who, what := "the models rely", "is"
 	if len(names) == 1 {
 		who = "a model relies"

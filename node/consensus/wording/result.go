@@ -29,6 +29,9 @@ func extrapolation(s subject) note.List {
 	if margin == 0 { // all numbers are in range, so the cause is a date
 		return note.List{note.AfterTraining.With("member", v.Name)}
 	}
+	if !s.MayName(v.Columns[j].Name) {
+		return nil
+	}
 	return note.List{note.Extrapolation.With("column", v.Columns[j].Name, "value", row[j].String(), "member", v.Name)}
 }
 

@@ -9,16 +9,18 @@ import (
 	"caucus/node/team"
 )
 
-// OnSingle returns the notes on one member's predictions, which anyone may read.
+// OnSingle returns the notes on one member's predictions.
 func OnSingle(view *team.View, asked input.Rows, s *consensus.Single) note.List {
 	first, m := &s.Ballots[0], s.Member
+	q := request{view, asked, s.IsOwner}
 	l := lack{Member: m}
 	var values note.List
 	if !s.IsUsual {
-		l = lackOf(view, m, asked)
-		values = inputNotes(view, asked)
+		l = q.lackOf(m)
+		values = q.inputNotes()
 	}
-	if lacks, loss := m.Importance.MissingColumns(s.Given); loss > 0 && first.Abstain == "" {
+	lacks, loss := m.Importance.MissingColumns(s.Given)
+	if loss > 0 && first.Abstain == "" && q.mayName(lacks[0]) {
 		l.addKey(lacks[0])
 	}
 	notes := append(lackNotes(view, asked, []lack{l}), values...)

@@ -155,7 +155,11 @@ func otherTable(s subject) note.List {
 
 // tableDifferences returns the first few differences between the members' tables that affect this prediction.
 func tableDifferences(s subject) (notes note.List) {
+	isHidden := func(column string) bool { return !s.MayName(column) && column != s.View.Self.Target }
 	for _, d := range s.View.Findings() {
+		if slices.ContainsFunc(d.Columns, isHidden) {
+			continue
+		}
 		if len(notes) < MaxNotes/2 && s.isAffectedBy(d) && !s.isCauseOfMuting(d) {
 			notes = append(notes, note.Warning("%s", d.Text).Public())
 		}
