@@ -47,12 +47,12 @@ func TestDuplicatesAndRowsOfOnePersonShareAFold(t *testing.T) {
 		drop []string
 	}{
 		"180 of 240 rows are duplicates": {file: copies},
-		"for a new patient":              {file: visits("patient", code)},
+		"patient seems to identify 40":   {file: visits("patient", code)},
 		"for a new Proband":              {file: visits("Proband", code)},
-		"for a new subject#":             {file: visits("subject#", func(p, _ int) string { return fmt.Sprint(p) })},
+		"subject# seems to identify 40":  {file: visits("subject#", func(p, _ int) string { return fmt.Sprint(p) })},
 		"for a new tree":                 {file: visits("tree", func(p, _ int) string { return fmt.Sprint(101 + p) })},
-		"for a new name":                 {file: visits("name", func(p, v int) string { return fmt.Sprint("voice_S", p, "_", v) })},
-		"for a new user_id":              {visits("user_id", code), []string{"user_id"}},
+		"name seems to identify 40":      {file: visits("name", func(p, v int) string { return fmt.Sprint("voice_S", p, "_", v) })},
+		"user_id seems to identify 40":   {visits("user_id", code), []string{"user_id"}},
 	} {
 		table := read(t, c.file, dataset.Options{Drop: c.drop})
 		if !hasNote(table, note) {
@@ -75,19 +75,6 @@ func TestDuplicatesAndRowsOfOnePersonShareAFold(t *testing.T) {
 				t.Errorf("%s: %s is right in %d of %d unseen rows: %v", note, kind, right, len(rows), err)
 			}
 		}
-	}
-}
-
-func TestDropIsAdvisedOnlyIfPersonGroupingSurvives(t *testing.T) {
-	file := visits("Patient (ID)", code)
-	if table := read(t, file, dataset.Options{}); !hasNote(table, "To train without: --drop Patient_ID_") {
-		t.Errorf("no advice: %q", table.Notes)
-	}
-	if table := read(t, file, dataset.Options{Drop: []string{"Patient_ID_"}}); hasNote(table, "--drop") || table.Units == nil {
-		t.Errorf("after following the advice: units %v, notes %q", table.Units, table.Notes)
-	}
-	if table := read(t, visits("Proband", code), dataset.Options{}); hasNote(table, "--drop") {
-		t.Errorf("without that column, the accuracy would be too good: %q", table.Notes)
 	}
 }
 

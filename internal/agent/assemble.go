@@ -150,10 +150,10 @@ func (d *draft) groupsOfParent(all []ml.Column, minRows int) *centroids.Set {
 	}
 	columns := table.Pick(all, kept)
 	rows := d.parent.rows
-	persons := d.parent.persons
-	if d.Table != nil && d.Table.Persons != nil {
+	related := centroids.Relations{Individuals: d.parent.persons, ArePersons: d.parent.persons != nil}
+	if d.Table != nil && d.Table.Individuals != nil {
 		rows = table.Pick(rows, d.Table.InFile) // the table lacks the rows without a target
-		persons = d.Table.Persons
+		related = centroids.RelationsIn(d.Table)
 	}
 	row := func(i int) (values ml.Row) {
 		for _, j := range kept {
@@ -161,7 +161,7 @@ func (d *draft) groupsOfParent(all []ml.Column, minRows int) *centroids.Set {
 		}
 		return values
 	}
-	set := centroids.FromRows(columns, len(rows), row, minRows, persons)
+	set := centroids.FromRows(columns, len(rows), row, minRows, related)
 	if set != nil && len(kept) < len(all) {
 		set.Columns = set.ColumnsOf(ml.Card{Columns: columns})
 	}

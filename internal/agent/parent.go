@@ -16,7 +16,6 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
-	"caucus/ml/rowmatch"
 	"caucus/ml/table"
 	"caucus/ml/tablefile"
 	"caucus/node/export"
@@ -99,11 +98,14 @@ func (s Parent) read(stdin *bufio.Reader) (p fromParent, err error) {
 }
 
 // table builds a data set from the rows and answers. It goes through CSV, so unusable columns are dropped as for a file.
-func (p fromParent) table(card ml.Card, drop []string) (*dataset.Dataset, error) {
+func (p fromParent) table(card ml.Card, drop []string, person string) (*dataset.Dataset, error) {
 	if len(p.answers) != len(p.rows) {
 		return nil, fmt.Errorf("there are %d rows, but %d target values", len(p.rows), len(p.answers))
 	}
 	o := dataset.Options{Label: cmp.Or(card.Target, "the answer"), As: dataset.Classification, Drop: drop, Layout: tablefile.Layout{Clean: true}}
+	if dataset.IsNoPersons(person) && p.persons == nil {
+		o.Person = person
+	}
 	if card.Number != nil {
 		o.As = dataset.Regression
 	}
@@ -127,20 +129,18 @@ func (p fromParent) table(card ml.Card, drop []string) (*dataset.Dataset, error)
 }
 
 // addParentTable makes the parent's training data the table of d, without the dropped columns.
-func (h *Host) addParentTable(d *draft, drop []string) {
+func (h *Host) addParentTable(d *draft, drop []string, person string) {
 	if d.parent.answers == nil {
 		return
 	}
 	var err error
 	dropped := export.Model{Model: d.Model, Table: d.Table}.DroppedFeatures(drop)
-	if d.Table, err = d.parent.table(d.Model.Card(), dropped); err != nil {
+	if d.Table, err = d.parent.table(d.Model.Card(), dropped, person); err != nil {
 		h.Terminal.Say("Note: the team cannot be evaluated on your rows: %v", err)
 		return
 	}
 	if d.parent.persons != nil {
-		d.Table.Persons, _ = rowmatch.FirstRows(table.Pick(d.parent.persons, d.Table.InFile))
-		d.Table.Units = dataset.JoinPersons(d.Table.Persons, d.Table.Units)
-		d.Table.StatesPersons = true
+		d.Table.StatePersons(table.Pick(d.parent.persons, d.Table.InFile))
 	}
 	for _, name := range drop { // labelled rows can have columns that the model lacks
 		if ml.FindName(d.Table.Dropped, name) < 0 {

@@ -30,18 +30,18 @@ func (h *Host) restrict(d *draft, wanted spec) error {
 	if err := h.checkDropWithoutTable(d, wanted); err != nil {
 		return err
 	}
-	h.addParentTable(d, wanted.Drop)
+	h.addParentTable(d, wanted.Drop, wanted.Person)
 	switch {
-	case wanted.Person == "":
 	case d.parent.persons != nil:
 		for j, column := range card.Columns {
 			cell := func(i int) ml.Value { return d.parent.rows[i].At(j) }
 			d.PersonCounts = append(d.PersonCounts, column.CountPersons(d.parent.persons, cell))
 		}
 		h.note(d, d.personFeatureNote(wanted, "Add it to drop=, or make it the index of X and refit the model")...)
-	case d.Table != nil && d.Table.StatesPersons:
+	case d.Table != nil && d.Table.Persons != nil && (d.Table.StatesPersons || wanted.Person == ""):
 		d.PersonCounts = personCounts(card, d.Table)
 		h.note(d, d.personFeatureNote(wanted, "Drop it, or train the model without it")...)
+	case wanted.Person == "" || dataset.IsNoPersons(wanted.Person):
 	case d.parent.rows != nil && !slices.Contains(wanted.Optional, wanted.Person):
 		return fmt.Errorf("the model has no feature %q with enough persons. Share it again, with person=", wanted.Person)
 	case d.parent.rows != nil || isOwnFile:

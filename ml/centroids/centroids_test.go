@@ -81,7 +81,10 @@ func TestCentroidsHaveMinimumSizeAndBoundedCount(t *testing.T) {
 }
 
 func TestMeanRowIsTheCentroidOfARowsCluster(t *testing.T) {
-	csv := "colour,weight,label\n" + strings.Repeat("red,10,no\nblue,28,yes\nred,12,no\nblue,30,yes\n", 3)
+	csv := "colour,weight,label\n"
+	for _, step := range []int{-3, -2, -1, 1, 2, 3} {
+		csv += fmt.Sprintf("red,%d,no\nblue,%d,yes\n", 11+step, 29+step)
+	}
 	table := read(t, csv, dataset.Options{})
 	s := centroids.FromDataset(table, 0, ml.Card{Columns: table.Columns})
 	for i := range table.Len() {
@@ -106,7 +109,11 @@ func read(t *testing.T, file string, o dataset.Options) *dataset.Dataset {
 }
 
 func TestCentroidsMatchRedactedCardAndIdentifyTable(t *testing.T) {
-	csv := "colour,weight,label\n" + strings.Repeat("red,10.5,no\nblue,210.5,yes\n", 5) + "mauve,210.5,yes\n"
+	csv := "colour,weight,label\n"
+	for _, label := range []string{"a", "b", "c", "a", "b"} { // with equal labels, the rows would be copies
+		csv += fmt.Sprintf("red,10.5,%s\nblue,210.5,%[1]s\n", label)
+	}
+	csv += "mauve,210.5,a\n"
 	table := read(t, csv, dataset.Options{})
 	card := ml.Card{Columns: table.Columns}
 	s := centroids.FromDataset(table, 0, card)
@@ -166,7 +173,7 @@ func TestCentroidHidesMeanOfFewerThanFiveValues(t *testing.T) {
 func TestCentroidsOmitColumnWithRedactedRange(t *testing.T) {
 	table := sparse(t)
 	card := ml.Card{Columns: table.Columns}
-	for _, s := range []*centroids.Set{centroids.FromDataset(table, 50, card), centroids.FromRows(table.Columns, table.Len(), table.Row, 50, nil)} {
+	for _, s := range []*centroids.Set{centroids.FromDataset(table, 50, card), centroids.FromRows(table.Columns, table.Len(), table.Row, 50, centroids.Relations{})} {
 		row := s.MeanRow(s.ColumnsOf(card), 0)
 		if err := s.Check(card.Redacted(50)); err != nil || len(s.Means[0]) != 1 || row[0].IsUnknown() || !row[1].IsUnknown() {
 			t.Errorf("%v, %v: %v", s.Means, row, err)
@@ -200,6 +207,31 @@ func TestCentroidsCountHiddenCategoryAsMostFrequent(t *testing.T) {
 }
 
 const toldBy050 = `{"rows":[30,30,30,30,30,30,30,30],"means":[[0.563,0.967],[0.814,1],[0.187,1],[0.688,1],[0.311,1],[0.062,1],[0.439,1],[0.938,1]]}`
+
+func TestCopiesOfARowCountOnce(t *testing.T) {
+	for name, rows := range map[string]int{"oversampled": 200, "in under 1% of the rows": 5000} {
+		t.Run(name, func(t *testing.T) {
+			csv := "age,town,ill\n"
+			for i := range rows {
+				csv += fmt.Sprintf("%.3f,%s,%d\n", 20+50*float64(i)/float64(rows), []string{"Oslo", "Bergen"}[i%2], i%3/2)
+			}
+			csv += "69.9999,Tinyville,1\n"
+			once := read(t, csv, dataset.Options{})
+			copied := read(t, csv+strings.Repeat("69.9999,Tinyville,1\n", 40), dataset.Options{})
+			card := ml.Card{Columns: copied.Columns}
+			if listed := card.Redacted(5).Columns[1].Values; slices.Contains(listed, "Tinyville") {
+				t.Errorf("the card lists %v", listed)
+			}
+			got, want := centroids.FromDataset(copied, 5, card), centroids.FromDataset(once, 5, ml.Card{Columns: once.Columns})
+			if !slices.Equal(got.Rows, want.Rows) || got.ByPersons {
+				t.Errorf("the groups have %v rows, and %v without the copies", got.Rows, want.Rows)
+			}
+			if got.ClusterOf(rows+40) != got.ClusterOf(rows) {
+				t.Error("a copy is in another group than its original")
+			}
+		})
+	}
+}
 
 func TestCentroidMinimumSizeCountsPersonsNotRows(t *testing.T) {
 	csv := "patient,age,pulse,lab,ill\n"

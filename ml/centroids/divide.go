@@ -27,9 +27,9 @@ var personal = regexp.MustCompile(`(?i)name|mail|phone|address|patient|birth|tic
 
 // FromDataset clusters t's rows into groups of at least minRows, or returns nil if there are too few rows. card
 // describes the model fitted on t. The result is meant to be sent with card.Redacted(minRows). The rows of one of
-// t.Persons count once.
+// t.Individuals count once.
 func FromDataset(t *dataset.Dataset, minRows int, card ml.Card) *Set {
-	s := FromRows(t.Columns, t.Len(), t.Row, minRows, t.Persons)
+	s := FromRows(t.Columns, t.Len(), t.Row, minRows, RelationsIn(t))
 	if s == nil {
 		return nil
 	}
@@ -43,7 +43,7 @@ func FromDataset(t *dataset.Dataset, minRows int, card ml.Card) *Set {
 // SharedConstants returns the constant columns of t whose values go into Set.Same.
 func SharedConstants(t *dataset.Dataset) (shared []ml.Column) {
 	for _, c := range t.Constant {
-		if !personal.MatchString(c.Name) && !dataset.IDName.MatchString(c.Name) {
+		if !personal.MatchString(c.Name) && !dataset.IsIDName(c.Name) {
 			shared = append(shared, c)
 		}
 	}
@@ -81,16 +81,30 @@ func sharedColumns(columns []ml.Column, minRows int) []ml.Column {
 	return list
 }
 
+// Relations say which rows are not independent. With the zero value, all are.
+type Relations struct {
+	Individuals []int32 // see dataset.Dataset
+	Originals   []int32
+	ArePersons  bool // the individuals are known to be persons
+}
+
+// RelationsIn returns the relations between the rows of t.
+func RelationsIn(t *dataset.Dataset) Relations {
+	return Relations{Individuals: t.Individuals, Originals: t.Originals, ArePersons: t.Persons != nil}
+}
+
+func (r Relations) isCopy(row int) bool { return r.Originals != nil && int(r.Originals[row]) != row }
+
 // FromRows clusters n rows into groups of at least minRows. A category that is too rare to publish is counted as its
 // column's most common one. Otherwise a group with 97% "no", in a column whose only public category is "no", would
 // reveal that somebody in it has the rare value.
 //
-// persons is nil, or is equal for the rows of one person, which then count once.
-func FromRows(columns []ml.Column, n int, row func(int) ml.Row, minRows int, persons []int32) *Set {
-	least := minSize{count: max(minRows, MinRows), persons: persons}
+// A group has minRows individuals, and a copy of a row adds nothing to its size or its means.
+func FromRows(columns []ml.Column, n int, row func(int) ml.Row, minRows int, related Relations) *Set {
+	least := minSize{count: max(minRows, MinRows), Relations: related}
 	unmasked := divide(columns, n, row, minSize{count: least.count})
 	visible := redacted(columns, least.count)
-	needsMask := least.persons != nil || slices.ContainsFunc(visible, hidesCategories)
+	needsMask := related.Individuals != nil || slices.ContainsFunc(visible, hidesCategories)
 	if unmasked == nil || !needsMask {
 		return unmasked
 	}
@@ -101,19 +115,19 @@ func FromRows(columns []ml.Column, n int, row func(int) ml.Row, minRows int, per
 	return s
 }
 
-// A minSize is how many persons a group needs. The visits of one patient are alike, and would often form a group.
+// A minSize is how many individuals a group needs. The visits of one patient are alike, and would often form a group.
 type minSize struct {
-	count   int
-	persons []int32 // of each row; nil if each row is another person
+	count int
+	Relations
 }
 
 func (m minSize) allows(group []point) bool {
-	if m.persons == nil {
+	if m.Individuals == nil {
 		return len(group) >= m.count
 	}
 	distinct := map[int32]bool{}
 	for _, p := range group {
-		distinct[m.persons[p.row]] = true
+		distinct[m.Individuals[p.row]] = true
 	}
 	return len(distinct) >= m.count
 }
@@ -134,18 +148,25 @@ func maskRareCategories(columns []ml.Column, row ml.Row) ml.Row {
 // divide clusters the rows without masking rare categories.
 func divide(columns []ml.Column, n int, row func(int) ml.Row, least minSize) *Set {
 	minRows := least.count
-	every := 1 + (n-1)/groupSample
-	if n < minRows {
+	var distinct []int
+	for i := range n {
+		if !least.isCopy(i) {
+			distinct = append(distinct, i)
+		}
+	}
+	if len(distinct) < minRows {
 		return nil
 	}
-	s := &Set{ByPersons: least.persons != nil, minRows: minRows, groupOf: map[int]int{}}
+	every := 1 + (len(distinct)-1)/groupSample
+	s := &Set{ByPersons: least.ArePersons, minRows: minRows, groupOf: map[int]int{}}
 	visible := sharedColumns(columns, minRows)
 	if !slices.EqualFunc(visible, redacted(columns, minRows), isAlike) {
 		s.setColumns(visible)
 	}
 	s.Cycles = slices.DeleteFunc(groupCycles(columns, n, row), func(c Cycle) bool { return visible[c.Column].Text })
 	var rows []point
-	for i := 0; i < n; i += every {
+	for k := 0; k < len(distinct); k += every {
+		i := distinct[k]
 		rows = append(rows, point{i, s.features(columns, row(i))})
 	}
 	if !least.allows(rows) || len(s.features(visible, row(0))) == 0 {
@@ -172,6 +193,11 @@ func divide(columns []ml.Column, n int, row func(int) ml.Row, least minSize) *Se
 			s.Cycles[k].Means, means = append(s.Cycles[k].Means, [2]float64(means[last:])), means[:last]
 		}
 		s.Rows, s.Means = append(s.Rows, every*len(group)), append(s.Means, means)
+	}
+	for i, original := range least.Originals {
+		if group, ok := s.groupOf[int(original)]; ok {
+			s.groupOf[i] = group
+		}
 	}
 	s.variants = []*Set{{Rows: s.Rows, Means: unredacted}, {Rows: s.Rows, Means: unblanked}}
 	return s

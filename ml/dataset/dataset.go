@@ -36,11 +36,18 @@ type Dataset struct {
 	Units    []int32     // rows with the same id here are held out together (scikit-learn's GroupKFold); nil if none need be
 	IDs      []string    // each row's rowmatch.NormalID, or "" if it is missing or repeated; nil without an id column
 
-	Persons       []int32 // equal for the rows of one person; nil unless they are stated or guessed
-	StatesPersons bool    // Persons are no guess
-	PersonColumn  string  // the column of Options.Person
-	guessedColumn string  // the column of guessed Persons
-	hasVisits     bool    // its ids may end in a visit number
+	// Individuals is equal for the rows that count once in whatever is published: those of one person or object, and copies.
+	// It is nil if each row counts. Like Units, Persons and Originals, it has the index of the first row of each group.
+	Individuals []int32
+	Originals   []int32 // equal for a row and its copies; nil if there are none, or chance explains them
+
+	Persons       []int32  // equal for the rows of one person; nil unless they are stated or recognised
+	StatesPersons bool     // Persons are no guess
+	PersonColumn  string   // the column of Options.Person
+	Identifying   []string // the columns that name one of Persons; only an external model should take them as features
+	guessedColumn string   // the column of recognised Persons
+	hasVisits     bool     // its ids may end in a visit number
+	anonymous     []int    // the rows that have no id in it
 
 	knownPersons map[string]bool // see HasPerson
 
@@ -121,8 +128,9 @@ type file struct {
 	first    *table.Column   // the file's first column, even if it is dropped
 	dropped  []*table.Column // dropped columns that may identify persons; still used to keep a person's rows in one fold
 
-	person    *table.Column // the column options.Person, which is never a feature; may be nil
-	personIDs []string      // its cells
+	person       *table.Column // the stated or recognised person column; may be nil
+	personIDs    []string      // the cells of a stated one
+	hasNoPersons bool          // options.Person is NoPersons
 }
 
 func (f *file) hint(format string, a ...any) { f.hints = append(f.hints, fmt.Sprintf(format, a...)) }
@@ -180,15 +188,14 @@ func choose(rows *tablefile.Table, o Options) (*Dataset, error) {
 	if err := f.checkIDs(t); err != nil {
 		return nil, err
 	}
-	if err := f.setStatedPersons(t, label); err != nil {
+	if err := f.choosePersons(t, label); err != nil {
 		return nil, err
 	}
 	if f.selectFeatures(t); len(t.Columns) == 0 {
 		return nil, errors.New("no usable feature is left")
 	}
-	t.countPersons()
 	t.scoreColumns()
-	t.Units = f.groupRows(t)
+	f.groupRows(t)
 	f.noteDates(t)
 	canonical := ml.Card{Target: t.Target, Labels: t.Labels, Columns: t.Columns}.Canonical()
 	t.Target, t.Labels, t.Columns = canonical.Target, canonical.Labels, canonical.Columns
@@ -292,7 +299,7 @@ func (f *file) drop() error {
 	}
 	f.first = f.Columns[0]
 	isNeedless := func(c *table.Column) bool {
-		mayBeID := isPerson(c) || IDName.MatchString(c.Name) || c == f.first
+		mayBeID := hasPersonName(c) || IsIDName(c.Name) || c == f.first
 		return !unwanted[c] || !mayBeID
 	}
 	f.dropped = slices.DeleteFunc(slices.Clone(f.Columns), isNeedless)

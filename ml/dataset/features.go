@@ -18,6 +18,9 @@ const (
 	constant  = "constant"
 	different = "unique in nearly every row"
 	counting  = "row numbers"
+	personal  = "identifies persons"
+
+	freeTextWords = 6.0 // the mean number of words from which varied texts are sentences, and not names
 
 	exampleMark = "EXAMPLE" // placeholder in a reason, replaced by a cell of the column
 )
@@ -27,15 +30,22 @@ const (
 func (f *file) selectFeatures(t *Dataset) {
 	out := map[string][]string{}    // names of the omitted columns, by reason
 	examples := map[string]string{} // for each reason, an example cell to quote in its message
-	words := 6.0
+	words := freeTextWords
 	if len(f.Columns) == 1 {
 		words = 2
 	}
 	for _, c := range f.Columns {
 		free := c.Texts != nil && (isList(c) || isVaried(c) && meanWords(c) >= words)
 		why, example := f.whyUseless(c, free)
-		if c == f.id || c == f.person {
+		isPersonal := f.identifiesPersons(t, c)
+		if isPersonal && t.Persons != nil {
+			t.Identifying = append(t.Identifying, c.Name)
+		}
+		switch {
+		case c == f.id, c == f.person && t.StatesPersons:
 			why = "the id"
+		case isPersonal && why == "" && !free:
+			why = personal
 		}
 		if examples[why] == "" {
 			examples[why] = example
@@ -49,13 +59,8 @@ func (f *file) selectFeatures(t *Dataset) {
 		}
 		out[why] = append(out[why], c.Name)
 	}
-	for _, c := range f.Columns {
-		if len(t.cells) == 0 && !c.Unnamed && slices.Contains(out[counting], c.Name) {
-			t.cells, t.Columns = append(t.cells, c), append(t.Columns, describe(c, false))
-			out[counting] = slices.DeleteFunc(out[counting], func(name string) bool { return name == c.Name })
-			f.note("%s looks like row numbers. It is kept, because no other feature is left.", c.Name)
-		}
-	}
+	f.keepLast(t, out, counting, "looks like row numbers")
+	f.keepLast(t, out, personal, "may identify persons")
 	if f.options.ForApp {
 		f.keepUnique(t, out, func(c *table.Column) bool { return c.Texts != nil && isVaried(c) })
 		f.keepUnique(t, out, func(c *table.Column) bool { return c.Texts == nil && known(c) > 1 && numbering(c) != "" })
@@ -79,6 +84,19 @@ func (f *file) selectFeatures(t *Dataset) {
 	f.Notes = append(f.Notes, notes.Texts()...)
 }
 
+// keepLast moves a column that is omitted for one reason to the features, if there are no others.
+func (f *file) keepLast(t *Dataset, omitted map[string][]string, why, doubt string) {
+	for _, c := range f.Columns {
+		if len(t.cells) > 0 || c.Unnamed || !slices.Contains(omitted[why], c.Name) {
+			continue
+		}
+		t.cells = append(t.cells, c)
+		t.Columns = append(t.Columns, describe(c, false))
+		omitted[why] = slices.DeleteFunc(omitted[why], func(name string) bool { return name == c.Name })
+		f.note("%s %s. It is kept, because no other feature is left.", c.Name, doubt)
+	}
+}
+
 // keepUnique moves columns such as host names from omitted to the features, if there are no others. Texts count as free
 // text, so none of them is on the model card.
 func (f *file) keepUnique(t *Dataset, omitted map[string][]string, isUnique func(*table.Column) bool) {
@@ -86,7 +104,7 @@ func (f *file) keepUnique(t *Dataset, omitted map[string][]string, isUnique func
 		return
 	}
 	for _, c := range f.Columns {
-		isID := c == f.id || c == f.person || c.Unnamed
+		isID := c == f.id || c == f.person && t.StatesPersons || c.Unnamed
 		if isID || !isUnique(c) {
 			continue
 		}
@@ -129,7 +147,7 @@ func uselessTexts(c *table.Column) (why, example string) {
 		return "mixed text and numbers, such as " + exampleMark, c.Odd()
 	case severalNumbers.MatchString(first):
 		return "cells such as " + exampleMark + " hold several numbers; split them into one column each", first
-	case numbersAndWords.MatchString(first) && !IDName.MatchString(c.Name):
+	case numbersAndWords.MatchString(first) && !IsIDName(c.Name):
 		return "cells such as " + exampleMark + " are neither numbers nor dates; write numbers like 3.5, and dates like 2006-12-31 08:15", first
 	case 2*known(c) < c.Len():
 		return "mostly empty, and otherwise unique", ""

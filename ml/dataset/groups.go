@@ -12,123 +12,128 @@ import (
 	"caucus/ml/table"
 )
 
-const idEnding = `s?(id|no|nr|num|number|name|code)?$`
+// locationNouns is a regular expression for locations and products. A model usually predicts for the same ones that it was
+// trained on, so their rows may be spread over folds.
+const locationNouns = `shop|store|branch|outlet|town|city|country|state|region|district|site|location|neighbou?rhood|` +
+	`station|hospital|clinic|cent(er|re)|lab|factory|farm|school|product|item|sku`
 
-var (
-	// personName matches column names that identify individuals. A model usually predicts for new individuals, so
-	// cross-validation should keep each one's rows in one fold.
-	personName = regexp.MustCompile(`^(patient|subject|subj|person|participant|volunteer|respondent|speaker|writer|` +
-		`student|child|player|athlete|user|customer|client|employee|donor|animal|mouse|rat|cow|specimen|id|pid|name)` +
-		idEnding)
-	// locationName matches column names that identify locations or products. A model usually predicts for the same ones
-	// that it was trained on, so their rows may be spread over folds.
-	locationName = regexp.MustCompile(`^(shop|store|branch|outlet|town|city|country|state|region|district|site|location|` +
-		`neighbou?rhood|station|hospital|clinic|cent(er|re)|lab|factory|farm|school|product|item|sku)` + idEnding)
+var locationName = regexp.MustCompile(`^(` + locationNouns + `)` + ml.IDEnding)
 
-	visit = regexp.MustCompile(`^(.*\d)[-_. ]\d+$`) // a person's id plus a visit number, such as S01_3; captures S01
-)
+// minSimilarity is the least pairs.similarity of the targets within one id that makes a score optimistic.
+const minSimilarity = 0.15
 
-func isPerson(c *table.Column) bool { return personName.MatchString(ml.ColumnKey(c.Name)) }
-
-// groupRows groups the rows that must be held out together to avoid leakage: duplicates, and the rows of one person. It
-// returns each row's group, or nil if all rows are independent. Unless t.Persons are stated, it guesses them.
-func (f *file) groupRows(t *Dataset) []int32 {
-	answers := &table.Column{Numbers: t.Numbers}
-	for _, y := range t.Y {
-		answers.Texts = append(answers.Texts, int32(1+y))
-	}
-	units, copies := rowmatch.Duplicates(t.Len(), t.cells, answers, slices.ContainsFunc(t.Columns, ml.Column.IsFreeText))
-	if units != nil {
+// groupRows finds the rows that are not independent: copies, the rows of one person, and those of one object. It sets
+// t.Units, t.Originals and t.Individuals.
+func (f *file) groupRows(t *Dataset) {
+	answers := t.targetColumn()
+	originals, copies, areRare := rowmatch.Duplicates(t.Len(), t.cells, answers, slices.ContainsFunc(t.Columns, ml.Column.IsFreeText))
+	t.Originals = originals
+	if originals != nil && !areRare {
+		t.Units = originals
 		f.hint("%d of %d rows are duplicates. Cross-validation keeps them in the same fold.", copies, t.Len())
 	}
-	if t.StatesPersons {
-		return JoinPersons(t.Persons, units)
+	if t.Persons != nil {
+		t.setIndividuals(JoinPersons(t.Persons, t.Units))
+		t.Units = JoinPersons(t.personsInFolds(), t.Units)
+		return
 	}
-	persons, isNamed := f.persons(t, answers, units)
-	if isNamed {
-		t.Persons = persons
-	}
-	if units == nil {
-		return persons
-	}
-	if persons != nil {
-		for i, original := range units {
-			units[i] = persons[original]
+	if objects := f.objects(t, answers); objects != nil {
+		for row, original := range t.Units {
+			objects[row] = objects[original]
 		}
+		t.Units = objects
+		t.setIndividuals(objects)
+		return
 	}
-	return units
+	t.setIndividuals(originals)
 }
 
-// persons finds groups as for GroupKFold: it looks for an id column, such as patient, where rows with the same id are
-// similar. It returns for each row the index of the first row with its id, or nil without such a column. The thresholds
-// detect 48 of 51 cases planted in real tables, with 1 false positive in 51 when the ids are random. isNamed says
-// that the name of the column means a person. originals has the first copy of each row, or is nil without duplicates.
-func (f *file) persons(t *Dataset, answers *table.Column, originals []int32) (_ []int32, isNamed bool) {
+// targetColumn returns the target as a column, for comparing rows.
+func (t *Dataset) targetColumn() *table.Column {
+	target := &table.Column{Numbers: t.Numbers}
+	for _, y := range t.Y {
+		target.Texts = append(target.Texts, int32(1+y))
+	}
+	return target
+}
+
+// personsInFolds is t.Persons, unless the rows without an id would overfill a fold. Each of those then stands alone.
+func (t *Dataset) personsInFolds() []int32 {
+	if MinPersons*len(t.anonymous) <= t.Len() {
+		return t.Persons
+	}
+	persons := slices.Clone(t.Persons)
+	for _, row := range t.anonymous {
+		persons[row] = int32(row)
+	}
+	return persons
+}
+
+// setIndividuals sets t.Individuals, and counts these in the categories. Five visits of one patient must not list a
+// diagnosis, nor must five copies of a row.
+func (t *Dataset) setIndividuals(individuals []int32) {
+	t.Individuals = individuals
+	if individuals == nil {
+		return
+	}
+	for j, c := range t.Columns {
+		t.Columns[j].Uses = c.CountPersons(individuals, t.cells[j].Cell)
+	}
+}
+
+// objects finds groups as for GroupKFold in a column of any name, such as tree, in which rows with the same value are very
+// similar. It returns for each row the index of the first row with its value, or nil without such a column.
+func (f *file) objects(t *Dataset, answers *table.Column) []int32 {
+	if f.hasNoPersons {
+		return nil
+	}
 	notedLocation := false
 	for _, c := range slices.Concat(f.dropped, f.Columns) {
 		isLocation := locationName.MatchString(ml.ColumnKey(c.Name))
-		isName := isPerson(c) || isLocation || c.Texts != nil || IDName.MatchString(c.Name)
-		// A first column of integers may be a person id, whatever its name. Don't guess so if the table has duplicate rows:
-		// they make rows that share a value look alike, in any column.
-		isFirst := c == f.first || c == f.Columns[0]
-		if !isName && (!isFirst || !isWhole(c) || originals != nil) {
+		isName := hasPersonName(c) || isLocation || c.Texts != nil || IsIDName(c.Name)
+		// A first column of integers may be an id, whatever its name. Don't guess so if the table has duplicate rows: they
+		// make rows that share a value look alike, in any column.
+		if !isName && (!f.isFirst(c) || !isWhole(c) || t.Units != nil) {
 			continue
 		}
-		first, distinct := rowmatch.FirstRows(namesIn(c))
+		first, distinct := rowmatch.FirstRows(valuesOf(c))
 		if distinct < max(MinPersons, 2*len(t.Labels)) || 10*distinct > 6*t.Len() {
 			continue
 		}
 		if !isName && neighbours(c, first).areAlike(t.cells, c, 0.3) { // rows with close values are alike, so c is no id
 			continue
 		}
-		// In surveys, pid is the party identification, on a scale of up to nine levels. Other names need no such minimum: of
-		// 2,250 Rdatasets tables, ten have repeated measures of five to nine subjects, and none calls them pid.
-		namesPerson := isPerson(c) && (distinct >= 10 || ml.ColumnKey(c.Name) != "pid")
 		pairs := newPairs(first)
 		switch alike := pairs.similarity(answers); {
-		case alike < 2/math.Sqrt(float64(len(pairs))): // one id's targets are not significantly more alike than random ones
+		case alike < pairs.noise():
 		case isLocation && alike > 0.4 && !notedLocation:
 			notedLocation = true
 			f.note("The validation score holds for a %s seen in training. For a new one, the model may be much worse.", c.Name)
-		case namesPerson && alike > 0.15,
-			!isLocation && distinct >= 8 && alike > 0.5 && pairs.areAlike(t.cells, c, 0.6):
+		case !isLocation && distinct >= 8 && alike > 0.5 && pairs.areAlike(t.cells, c, 0.6):
 			f.note("Rows with the same %s are correlated. Cross-validation keeps them in the same fold, so the score holds for a new %[1]s.",
 				c.Name)
-			if namesPerson && slices.Contains(t.cells, c) { // after --drop, the column still keeps a person in one fold
-				f.note("A model may memorise each %s, and then fail on new ones. %s", c.Name, f.leaveOut(c.Name))
-			}
-			if namesPerson {
-				t.guessedColumn = c.Name
-				t.hasVisits = hasVisits(c)
-				t.setKnownPersons(first, func(row int) string { return t.PersonID(table.FormatRaw(c.Cell(row))) })
-			} else {
-				f.note("A centroid may describe a single %s. If that is a person, state it (--person).", c.Name)
-			}
-			return first, namesPerson
+			return first
 		}
 	}
 	if !notedLocation {
-		f.askAboutPersons(answers, originals)
+		f.askAboutPersons(answers, t.Units)
 	}
-	return nil, false
+	return nil
 }
+
+// isFirst reports whether c is the first column, with or without the dropped ones.
+func (f *file) isFirst(c *table.Column) bool { return c == f.first || c == f.Columns[0] }
 
 func isWhole(c *table.Column) bool {
 	return c.Form.Date == "" && !slices.ContainsFunc(c.Numbers, func(x float64) bool { return x != math.Trunc(x) })
 }
 
-func hasVisits(c *table.Column) bool { return isPerson(c) && c.Texts != nil && isVaried(c) }
-
-// namesIn returns the person that each row belongs to, according to column c.
-func namesIn(c *table.Column) []ml.Value {
-	names := make([]ml.Value, c.Len())
-	visits := hasVisits(c)
-	for i := range names {
-		if names[i] = c.Value(i); visits {
-			names[i] = ml.Text(visit.ReplaceAllString(names[i].String(), "$1"))
-		}
+func valuesOf(c *table.Column) []ml.Value {
+	values := make([]ml.Value, c.Len())
+	for i := range values {
+		values[i] = c.Value(i)
 	}
-	return names
+	return values
 }
 
 // pairs lists pairs of row indexes. newPairs draws them at random, both rows from the same person.
@@ -173,6 +178,9 @@ func (p pairs) similarity(c *table.Column) float64 {
 	}
 	return 1 - within/between
 }
+
+// noise returns the similarity that unrelated rows reach by chance: two standard errors.
+func (p pairs) noise() float64 { return 2 / math.Sqrt(float64(len(p))) }
 
 // areAlike reports whether p.similarity exceeds threshold in over half of the columns. The column passed as except is
 // skipped.

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"slices"
 
-	"caucus/internal/advice"
 	"caucus/internal/phrase"
 	"caucus/ml/table"
 )
@@ -24,16 +23,6 @@ func (f *file) findIgnored() (map[*table.Column]bool, error) {
 		}
 	}
 	return ignored, nil
-}
-
-// leaveOut returns the advice to train without a column. For a file from a teammate that is --ignore, because
-// --drop changes the rows' keys, and the table would stop matching the teammates' copies.
-func (f *file) leaveOut(column string) advice.Advice {
-	column = needsQuotes.ReplaceAllString(column, "_") // column names match in any spelling
-	if f.options.IsForeign {
-		return advice.Ignore(column)
-	}
-	return advice.Drop(column)
 }
 
 // ignore removes the ignored columns from t's features. Keys and Units stay as they are, so t still matches a teammate's

@@ -31,7 +31,7 @@ func openImages(path string, info os.FileInfo, o Options) (*Dataset, error) {
 	if !mayListImages(path, info) {
 		return nil, nil
 	}
-	isFeature := func(name string) bool { return ml.FindName(o.Drop, name) < 0 && !IDName.MatchString(name) }
+	isFeature := func(name string) bool { return ml.FindName(o.Drop, name) < 0 && !IsIDName(name) }
 	files, _ := images.ReadFileList(path, o.Label, isFeature) // ignore the error: Open reports it when it reads the file as a table
 	if !slices.ContainsFunc(files, func(f images.File) bool { return f.Label != "" }) {
 		return nil, nil
@@ -39,7 +39,7 @@ func openImages(path string, info os.FileInfo, o Options) (*Dataset, error) {
 	notes := []string{"The model is trained on the images listed in " + path + "."}
 	_, others := images.Columns(path, o.Label)
 	for _, name := range others {
-		if key := ml.ColumnKey(name); key != "id" && personName.MatchString(key) {
+		if column := (ml.Column{Name: name, Text: true}); ml.ColumnKey(name) != "id" && column.HasPersonName() {
 			notes = append(notes, fmt.Sprintf("Cross-validation does not group images by %s. For a new one, the model may be much worse.", name))
 		}
 	}
@@ -67,7 +67,7 @@ func mayListImages(path string, info os.FileInfo) bool {
 
 // fromImages builds a dataset with one row per readable image. The features are the image's embedding.
 func fromImages(files []images.File, notes []string, o Options) (*Dataset, error) {
-	if o.Person != "" && !slices.Contains(o.Optional, o.Person) {
+	if o.Person != "" && !IsNoPersons(o.Person) && !slices.Contains(o.Optional, o.Person) {
 		return nil, errors.New("images cannot be grouped by person (--person= clears the setting)")
 	}
 	files, unlabelled := images.WithLabel(files)
@@ -99,7 +99,9 @@ func fromImages(files []images.File, notes []string, o Options) (*Dataset, error
 	pictures = slices.DeleteFunc(pictures, func(p *images.Descriptor) bool { return p == nil })
 	t.addEmbeddings(pictures)
 	if t.Units = f.nearCopies(t, pictures); t.Units == nil {
-		t.Units = f.groupRows(t)
+		f.groupRows(t)
+	} else {
+		t.Individuals = t.Units
 	}
 	t.Notes = f.Notes
 	return t, nil

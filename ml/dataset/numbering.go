@@ -5,13 +5,25 @@ import (
 	"regexp"
 	"slices"
 
+	"caucus/ml"
 	"caucus/ml/table"
 )
 
-// IDName matches the names of columns that number the rows.
-var IDName = regexp.MustCompile(`(?i:^(id|index|unnamed.*)$)|(Id|ID|_id)$`)
+// idName matches id, PassengerId, order_id and "order id". A lower-case id at the end of one word needs a noun that is
+// often numbered, since lipid and humid end so too.
+var idName = regexp.MustCompile(`(?i:^(id|index|unnamed.*)$|[ ._-]id$)|(Id|ID)$|` +
+	`(?i:(^|[ ._-])(` + ml.PersonNouns + `|` + locationNouns + `|` + recordNouns + `)id$)`)
 
-// rowName matches other names that a column of row numbers may have, such as "obs" or "case no". Unlike a match of IDName,
+const recordNouns = `u|uu|gu|pat|cust|emp|row|record|case|obs|sample|visit|session|order|transaction|invoice|account|loan|` +
+	`ticket|passenger|member|household|family|device|event|trip|movie|book|game|team|post|unit|firm|company`
+
+// wordInCapitals matches the words that only seem to end in ID.
+var wordInCapitals = regexp.MustCompile(`(LIPID|ACID|FLUID|LIQUID|SOLID|PAID|COVID|HUMID|HYBRID|THYROID|STEROID)$`)
+
+// IsIDName reports whether a column is named like one that numbers the rows.
+func IsIDName(name string) bool { return idName.MatchString(name) && !wordInCapitals.MatchString(name) }
+
+// rowName matches other names that a column of row numbers may have, such as "obs" or "case no". Unlike with IsIDName,
 // a match is only a hint, because real measurements have such names too.
 var rowName = regexp.MustCompile(`(?i)^(row.?(names?|id|n|index)?|obs|case|serial|idx|key|#|level_0|s\.?no)$|(^|[ ._-])(no|nr|num|number)\.?$`)
 
@@ -36,7 +48,7 @@ func numbering(c *table.Column) string {
 	// not in equal steps.
 	isSample := n >= 20 && low <= 6*high/n && math.Abs(median/high-0.5) < 1.5/math.Sqrt(n) && high-low != (n-1)*(numbers[1]-low)
 	switch {
-	case IDName.MatchString(c.Name):
+	case IsIDName(c.Name):
 		return different
 	case c.Unnamed, n >= 20 && high < 2*n, n >= 10 && rising && low <= 1 && high-low == n-1,
 		n >= 10 && rowName.MatchString(c.Name) && (rising || isSample),

@@ -3,8 +3,8 @@ package dataset
 import (
 	"fmt"
 	"maps"
-	"math"
 	"slices"
+	"strings"
 
 	"caucus/ml"
 	"caucus/ml/rowmatch"
@@ -14,10 +14,21 @@ import (
 // MinPersons gives each fold of a cross-validation one person.
 const MinPersons = 5
 
+// NoPersons is the value of Options.Person which says that no column identifies persons.
+const NoPersons = "none"
+
+// IsNoPersons reports whether a value of Options.Person is NoPersons. A table in which a column of that name can identify
+// persons takes it for that column.
+func IsNoPersons(person string) bool { return strings.EqualFold(person, NoPersons) }
+
 // findPersons sets f.person and f.personIDs from Options.Person. Call it before columns are dropped or parsed.
 func (f *file) findPersons() error {
 	name := f.options.Person
-	if name == "" || f.options.IsForeign && ml.FindName(f.names(), name) < 0 {
+	if IsNoPersons(name) {
+		i := ml.FindName(f.names(), name)
+		f.hasNoPersons = i < 0 || len(f.Columns[i].Count(100)) < MinPersons
+	}
+	if name == "" || f.hasNoPersons || f.options.IsForeign && ml.FindName(f.names(), name) < 0 {
 		return nil
 	}
 	var err error
@@ -32,10 +43,14 @@ func (f *file) findPersons() error {
 	return nil
 }
 
-// setStatedPersons sets t.Persons from f.personIDs, if there are any. It refuses a missing id, since that row
-// might belong to anybody.
-func (f *file) setStatedPersons(t *Dataset, target *table.Column) error {
+// choosePersons sets t.Persons from the stated column, or else from a recognised one. In a stated column it refuses a
+// missing id, since that row might belong to anybody.
+func (f *file) choosePersons(t *Dataset, target *table.Column) error {
+	if f.hasNoPersons {
+		return nil
+	}
 	if f.person == nil {
+		f.recognisePersons(t)
 		return nil
 	}
 	name := f.person.Name
@@ -45,16 +60,38 @@ func (f *file) setStatedPersons(t *Dataset, target *table.Column) error {
 	if i := slices.Index(f.personIDs, ""); i >= 0 {
 		return fmt.Errorf("%s is missing in row %d. Fill it in, since each row needs its person (--person)", name, 1+t.InFile[i])
 	}
-	persons, count := rowmatch.FirstRows(f.personIDs)
+	count := t.setPersons(f.personIDs)
 	if count < MinPersons {
 		return fmt.Errorf("cross-validation needs %d persons, but %s has %d. Name another column (--person)", MinPersons, name, count)
 	}
-	t.Persons = persons
 	t.StatesPersons = true
 	t.PersonColumn = name
-	t.setKnownPersons(persons, func(row int) string { return f.personIDs[row] })
 	f.hint("%s has %d persons. Each stays in one fold, and no centroid is one person's.", name, count)
 	return nil
+}
+
+// setPersons sets t.Persons from the id of each row, and returns the number of ids. The rows without one count as one person.
+func (t *Dataset) setPersons(ids []string) (count int) {
+	t.Persons, _ = rowmatch.FirstRows(ids)
+	t.knownPersons = map[string]bool{}
+	for row, id := range ids {
+		if id == "" {
+			t.anonymous = append(t.anonymous, row)
+			t.Persons[row] = int32(t.anonymous[0])
+		} else {
+			t.knownPersons[id] = true
+		}
+	}
+	return len(t.knownPersons)
+}
+
+// StatePersons gives a table the persons that a notebook has stated. persons is equal for the rows of one person.
+func (t *Dataset) StatePersons(persons []int32) {
+	t.Persons, _ = rowmatch.FirstRows(persons)
+	t.StatesPersons = true
+	t.guessedColumn = ""
+	t.Units = JoinPersons(t.Persons, t.Units)
+	t.setIndividuals(t.Units)
 }
 
 // PersonsFrom names the stated or guessed column that t.Persons come from. It returns "" if there is none.
@@ -75,26 +112,6 @@ func (t *Dataset) PersonID(cell string) string {
 
 // HasPerson reports whether a row of t has this PersonID.
 func (t *Dataset) HasPerson(id string) bool { return t.knownPersons[id] }
-
-// setKnownPersons records the id of each person. first has, for each row, the first row of its person.
-func (t *Dataset) setKnownPersons(first []int32, id func(row int) string) {
-	t.knownPersons = map[string]bool{}
-	for row := range first {
-		if int(first[row]) == row {
-			t.knownPersons[id(row)] = true
-		}
-	}
-}
-
-// countPersons makes the counts of categories those of stated persons. Five visits of one patient must not list a diagnosis.
-func (t *Dataset) countPersons() {
-	if !t.StatesPersons {
-		return
-	}
-	for j, c := range t.Columns {
-		t.Columns[j].Uses = c.CountPersons(t.Persons, t.cells[j].Cell)
-	}
-}
 
 // JoinPersons returns the groups that keep both persons and duplicates together. Both arguments give each row the index of
 // the first row in its group, and duplicates may be nil. If they chain most rows into one group, only the persons count.
@@ -122,39 +139,4 @@ func JoinPersons(persons, duplicates []int32) []int32 {
 
 func largestGroup(groups []int32) int {
 	return slices.Max(slices.Collect(maps.Values(rowmatch.Count(groups))))
-}
-
-// askAboutPersons names a column that may identify persons, although the evidence is too weak to group by it.
-// docs/development/decisions/diagnostics.md has its error rates.
-func (f *file) askAboutPersons(target *table.Column, originals []int32) {
-	const maxColumns = 50 // ids come early in a wide table
-	columns := slices.Concat(f.dropped, f.Columns)
-	for _, c := range columns[:min(len(columns), maxColumns)] {
-		if isWhole(c) && hasAlikeTargets(c, target, originals) {
-			f.note("The score may be too optimistic for new values of %q. If each is one person or object, state that (--person).", c.Name)
-			return
-		}
-	}
-}
-
-// hasAlikeTargets reports whether c divides the first rows into many small groups with similar targets. A number
-// must not do that by its size, as an age does.
-func hasAlikeTargets(c, target *table.Column, originals []int32) bool {
-	const maxRows, minGroups, minSimilarity = 5000, 20, 0.15
-	values := make([]ml.Value, min(c.Len(), maxRows))
-	for i := range values {
-		if originals == nil || int(originals[i]) == i { // duplicates are alike in any column
-			values[i] = c.Value(i)
-		}
-	}
-	first, groups := rowmatch.FirstRows(values)
-	if groups < minGroups || 10*groups > 6*len(first) || 10*largestGroup(first) > len(first) {
-		return false
-	}
-	pairs := newPairs(first)
-	alike := pairs.similarity(target)
-	if c.Texts == nil {
-		alike -= max(0, neighbours(c, first).similarity(target))
-	}
-	return alike > max(minSimilarity, 2/math.Sqrt(float64(len(pairs))))
 }

@@ -18,7 +18,7 @@ func TestADroppedIDStillGroupsItsRows(t *testing.T) {
 			rows += fmt.Sprintf("%d,%d,%.2f,%d\n", 1000+patient, age, pulse+random.Float64(), ill)
 		}
 	}
-	for name, isPerson := range map[string]bool{"subject": true, "MRN": false, "record_id": false} {
+	for name, isPerson := range map[string]bool{"subject": true, "MRN": true, "record_id": false} {
 		t.Run(name, func(t *testing.T) {
 			table, err := dataset.Read(strings.NewReader(name+",age,pulse,ill\n"+rows), dataset.Options{Drop: []string{name}})
 			if err != nil {
@@ -27,9 +27,8 @@ func TestADroppedIDStillGroupsItsRows(t *testing.T) {
 			if table.Units == nil || table.Units[0] != table.Units[7] || table.Units[7] == table.Units[8] {
 				t.Errorf("the groups are %v", table.Units)
 			}
-			asks := strings.Contains(fmt.Sprint(table.Notes), "(--person)")
-			if (table.Persons != nil) != isPerson || asks == isPerson {
-				t.Errorf("it has persons for %d rows, and the notes %q", len(table.Persons), table.Notes)
+			if (table.Persons != nil) != isPerson || !slices.Equal(table.Individuals, table.Units) {
+				t.Errorf("the persons are %v, and the individuals %v", table.Persons, table.Individuals)
 			}
 		})
 	}

@@ -63,7 +63,7 @@ func isBookkeeping(c *table.Column) bool {
 // identifiesRows reports whether c is named like an id, and has no value twice.
 func identifiesRows(c *table.Column) bool {
 	name := strings.TrimPrefix(c.Name, "_")
-	hasName := c.Unnamed || IDName.MatchString(name) || rowName.MatchString(name)
+	hasName := c.Unnamed || IsIDName(name) || rowName.MatchString(name)
 	return hasName && len(c.Count(1000)) >= min(c.CountNonMissing(), 1000)
 }
 

@@ -10,28 +10,33 @@ import (
 )
 
 // Duplicates finds copied rows, which would inflate a cross-validation score. first[i] is the first row with the same
-// features as row i, and copies is the number of rows that repeat an earlier one, target included. It returns nil if copies
-// are rare. It also does if rows are equal only by chance: new data would repeat training rows too, so the score is fair.
-func Duplicates(n int, features []*table.Column, answers *table.Column, hasFreeText bool) (first []int32, copies int) {
+// features as row i, and copies is the number of rows that repeat an earlier one, target included. It returns nil if rows
+// are equal only by chance: new data would repeat training rows too, so the score is fair. Copies areRare in under 1% of
+// the rows, where they change the accuracy by one point at most.
+func Duplicates(n int, features []*table.Column, answers *table.Column, hasFreeText bool) (first []int32, copies int, areRare bool) {
+	const minCopies = 3
 	rows := make([]uint64, n)
 	for _, c := range features {
 		addCells(rows, c, 1)
 	}
 	equal := repeats(rows)
-	if 100*equal < n { // ignore duplicates in under 1% of the rows: they change the accuracy by one point at most
-		return nil, 0
+	if equal < minCopies {
+		return nil, 0, false
 	}
 	first, _ = FirstRows(rows)
 	addCells(rows, answers, 1)
 	copies = repeats(rows)
 	otherAnswer := equal - copies
-	if copies < 3 || copies < 3*otherAnswer {
-		return nil, 0
+	if copies < minCopies || copies < 3*otherAnswer {
+		return nil, 0, false
+	}
+	if 100*equal < n { // taking so few for copies costs nothing, even if they are equal by chance
+		return first, copies, true
 	}
 	if !hasFreeText && byChance(rows, append(slices.Clip(features), answers)) {
-		return nil, 0
+		return nil, 0, false
 	}
-	return first, copies
+	return first, copies, false
 }
 
 // byChance reports whether the columns have so few values that rows must repeat. The signs are that rows still repeat after

@@ -3,7 +3,6 @@ package rowmatch
 import (
 	"cmp"
 	"math"
-	"regexp"
 	"slices"
 
 	"caucus/ml"
@@ -297,15 +296,15 @@ func (m *Matching) Missing() (rows []int) {
 // MayBeEdited reports for each new row whether it is unpaired, and may be an edited version of a vanished old row. Only old
 // rows that pass filter are considered. It is a guess, so it must not decide what leaves: see Unaccounted.
 //
-// With an id column, a new row may be an edit of an old row that has the same id. If the column's name does not match idName,
+// With an id column, a new row may be an edit of an old row that has the same id. If the column's name does not match isIDName,
 // it may also be an edit of an old row from which it differs in at most one feature. Without an id column, every unpaired
 // row counts as soon as an old row has vanished in this version.
-func (m *Matching) MayBeEdited(answer string, idName *regexp.Regexp, filter func(oldRow int) bool) []bool {
+func (m *Matching) MayBeEdited(answer string, isIDName func(string) bool, filter func(oldRow int) bool) []bool {
 	const maxComparisons = 1e8 // about a second
 	missing := slices.DeleteFunc(m.Missing(), func(i int) bool { return !filter(i) })
 	hasGone := slices.ContainsFunc(missing, func(i int) bool { return !m.old.IsDeleted(i) })
 	isUnknown := m.id == nil && hasGone || float64(len(missing))*float64(Count(m.From)[-1]) > maxComparisons
-	isNamedID := m.id != nil && idName.MatchString(m.id.name)
+	isNamedID := m.id != nil && isIDName(m.id.name)
 	features, result := m.features(answer), make([]bool, len(m.From))
 	for i, from := range m.From {
 		result[i] = from < 0 && (isUnknown || slices.ContainsFunc(missing, func(old int) bool {

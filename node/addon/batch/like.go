@@ -105,7 +105,7 @@ func (s *sample) unknownColumn(column int) error {
 	switch {
 	case name == "":
 		return fmt.Errorf("%s has an unnamed column, and your file has none. In pandas, save it with index=False", s.file)
-	case dataset.IDName.MatchString(name) || s.isID(column) && s.isUnique(column):
+	case dataset.IsIDName(name) || s.isID(column) && s.isUnique(column):
 		if len(s.values[column]) > 0 {
 			wants += fmt.Sprintf(". Its first cell is %.60q", s.values[column][0])
 		}

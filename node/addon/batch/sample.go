@@ -197,7 +197,7 @@ func (s *sample) isID(column int) bool {
 		return false
 	}
 	hasLabels := len(s.labels) > 0 && s.hasAnswers(column) && !counts // a column such as class_id holds labels, not IDs
-	return dataset.IDName.MatchString(name) && s.isUnique(column) && !hasLabels || counts && s.rows >= minRows || !s.hasAnswers(column)
+	return dataset.IsIDName(name) && s.isUnique(column) && !hasLabels || counts && s.rows >= minRows || !s.hasAnswers(column)
 }
 
 // hasAnswers reports whether a column of the sample submission could hold predictions: at least half of its distinct values

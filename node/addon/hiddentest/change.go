@@ -172,7 +172,7 @@ const (
 // (c.keptBack).
 func (c *change) findExposures() {
 	s, rows := c.State, len(c.From)
-	mayBeOut := c.MayBeEdited(c.answer, dataset.IDName, func(i int) bool { return s.wasSent(c.old.Rows[i]) })
+	mayBeOut := c.MayBeEdited(c.answer, dataset.IsIDName, func(i int) bool { return s.wasSent(c.old.Rows[i]) })
 	mayBeKept := c.needConsent()
 	inEarlierTest, isLent := c.inEarlierTests(), rowmatch.SharesNames(c.HasLent, c.now.Names)
 	c.exposures, c.keptBack = slices.Repeat([]exposure{isNew}, rows), make([]reason, rows)

@@ -1,0 +1,138 @@
+package dataset
+
+import (
+	"maps"
+	"math"
+	"regexp"
+	"slices"
+
+	"caucus/ml"
+	"caucus/ml/rowmatch"
+	"caucus/ml/table"
+)
+
+// hasPersonName reports whether c is named like a column that identifies persons.
+func hasPersonName(c *table.Column) bool {
+	column := ml.Column{Name: c.Name, Text: c.Form.Text, Date: c.Form.Date}
+	return column.HasPersonName()
+}
+
+// mayHavePersons reports whether both the name and the cells of a parsed column suit ids of persons. The height of a
+// child does not, nor does the text of an email.
+func mayHavePersons(c *table.Column) bool {
+	if !hasPersonName(c) {
+		return false
+	}
+	if c.Texts != nil {
+		return len(c.Words) > 0 && meanWords(c) < freeTextWords
+	}
+	return !slices.ContainsFunc(c.Numbers, func(x float64) bool { return x-math.Trunc(x) > 0 || x < -1 })
+}
+
+// A candidate is a column that may say whose row each is.
+type candidate struct {
+	column    *table.Column
+	ids       []string // for each row; "" if it has none
+	hasVisits bool     // a visit number has been cut from the ids
+	evidence  int      // the higher, the likelier; 0 rules it out
+}
+
+// recognisePersons finds the person column if Options.Person is empty. That column then acts as a stated one, except that
+// it never causes an error. docs/development/decisions/diagnostics.md has the error rates.
+func (f *file) recognisePersons(t *Dataset) {
+	var best candidate
+	for _, c := range slices.Concat(f.dropped, f.Columns) {
+		if !mayHavePersons(c) {
+			continue
+		}
+		if next := newCandidate(c, t); next.evidence > best.evidence {
+			best = next
+		}
+	}
+	if best.column == nil {
+		return
+	}
+	f.person = best.column
+	t.guessedColumn = best.column.Name
+	t.hasVisits = best.hasVisits
+	count := t.setPersons(best.ids)
+	f.note("%s seems to identify %d persons. Each stays in one fold, and no centroid is one person's. If not, say so (--person none).",
+		best.column.Name, count)
+}
+
+var visit = regexp.MustCompile(`^(.*\d)[-_. ]\d+$`) // a person's id plus a visit number, such as S01_3; captures S01
+
+// newCandidate weighs the evidence for a column with a person's name. Many ids that repeat suffice. Few ids, or ids that
+// seem to end in a visit number, also need similar targets within one id.
+func newCandidate(c *table.Column, t *Dataset) candidate {
+	found := candidate{column: c, ids: idsIn(c)}
+	if c.Texts != nil && isVaried(c) && !idsRepeat(found.ids) {
+		found.hasVisits = true
+		for row, id := range found.ids {
+			found.ids[row] = rowmatch.NormalID(visit.ReplaceAllString(id, "$1"))
+		}
+	}
+	count := len(rowsByID(found.ids))
+	if count < MinPersons || !idsRepeat(found.ids) {
+		return found
+	}
+	if count >= ml.ManyPersons && !found.hasVisits {
+		found.evidence = 1
+	}
+	isParty := count < ml.ManyPersons && ml.ColumnKey(c.Name) == "pid"
+	if isParty || count < 2*len(t.Labels) {
+		return found
+	}
+	first, _ := rowmatch.FirstRows(found.ids)
+	pairs := newPairs(first)
+	if pairs.similarity(t.targetColumn()) > max(minSimilarity, pairs.noise()) {
+		found.evidence += 2
+	}
+	return found
+}
+
+// idsIn returns the rowmatch.NormalID of each row of a parsed column.
+func idsIn(c *table.Column) []string {
+	ids := make([]string, c.Len())
+	for row := range ids {
+		switch cell := c.Cell(row); {
+		case cell.IsUnknown():
+		case c.Texts == nil && cell.HasOriginal(): // the parsed number would merge ids of over 15 digits
+			ids[row] = rowmatch.NormalID(cell.Original())
+		default:
+			ids[row] = rowmatch.NormalID(table.FormatRaw(cell))
+		}
+	}
+	return ids
+}
+
+// rowsByID counts the rows of each id, without those that have none.
+func rowsByID(ids []string) map[string]int {
+	counts := rowmatch.Count(ids)
+	delete(counts, "")
+	return counts
+}
+
+// idsRepeat reports whether a fifth of the ids are repeats, or one person has enough rows for a centroid. A few namesakes
+// in a list of passengers are neither.
+func idsRepeat(ids []string) bool {
+	counts := rowsByID(ids)
+	rows := 0
+	for _, n := range counts {
+		rows += n
+	}
+	return rows > 0 && (5*len(counts) <= 4*rows || slices.Max(slices.Collect(maps.Values(counts))) >= ml.MinRows)
+}
+
+// identifiesPersons reports whether a model could look a person up by c. That holds for the person column, and for others
+// like it, such as the email beside patient_id. It does not for the twelve subjects that a hundred students take.
+func (f *file) identifiesPersons(t *Dataset, c *table.Column) bool {
+	if c == f.person {
+		return true
+	}
+	if f.hasNoPersons || !mayHavePersons(c) {
+		return false
+	}
+	count := len(rowsByID(idsIn(c)))
+	return count >= ml.ManyPersons && 2*count >= len(t.knownPersons)
+}

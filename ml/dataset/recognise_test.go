@@ -1,0 +1,158 @@
+package dataset_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"caucus/ml"
+	"caucus/ml/dataset"
+)
+
+// clinic has 320 rows with a random target. cells returns the first cells of a row, for the columns in header.
+func clinic(t *testing.T, header string, o dataset.Options, cells func(row int) string) *dataset.Dataset {
+	t.Helper()
+	random, rows := rand.New(rand.NewPCG(4, 4)), header+",town,pulse,ill\n"
+	for row := range 320 {
+		town := []string{"Oslo", "Bergen"}[random.IntN(2)]
+		if row < 8 {
+			town = "Tinyville"
+		}
+		rows += fmt.Sprintf("%s,%s,%.2f,%d\n", cells(row), town, 60+40*random.Float64(), random.IntN(2))
+	}
+	table, err := dataset.Read(strings.NewReader(rows), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return table
+}
+
+// eightVisits writes the number of a row's person into a format.
+func eightVisits(format string) func(int) string {
+	return func(row int) string { return fmt.Sprintf(format, 1000+row/8) }
+}
+
+func TestARecognisedPersonColumnActsAsAStatedOne(t *testing.T) {
+	for name, format := range map[string]string{
+		"patient_id": "P%d", "patientid": "%d", "E-Mail": "u%d@example.org", "phone number": "555-123-%d", "MRN": "9007199254740993%d",
+	} {
+		t.Run(name, func(t *testing.T) {
+			guessed := clinic(t, name, dataset.Options{}, eightVisits(format))
+			stated := clinic(t, name, dataset.Options{Person: name}, eightVisits(format))
+			if !slices.Equal(guessed.Persons, stated.Persons) || !slices.Equal(guessed.Units, stated.Units) {
+				t.Errorf("the persons are %v, and the folds' groups %v", guessed.Persons, guessed.Units)
+			}
+			card := ml.Card{Columns: guessed.Columns}.Redacted(5)
+			if got := fmt.Sprint(ml.Names(card.Columns), len(card.Columns[0].Values)); got != "[town pulse] 2" {
+				t.Errorf("the features and the number of listed towns are %s", got)
+			}
+		})
+	}
+}
+
+func TestWhichColumnsWithAPersonsNameAreFeatures(t *testing.T) {
+	for name, c := range map[string]struct {
+		header, person string
+		cells          func(row int) string
+		want           string // the features before town
+		hasPersons     bool
+	}{
+		"a second id of the person": {"patient,email", "", eightVisits("%d,u%[1]d@example.org"), "", true},
+		"an id beside a stated one": {"case,email", "case", eightVisits("%d,u%[1]d@example.org"), "", true},
+		"a subject that many take":  {"student,subject", "", func(i int) string { return fmt.Sprint(i/8, ",s", i%12) }, "subject", true},
+		"a phone number per row":    {"phone", "", func(i int) string { return fmt.Sprint(5550000 + i*i) }, "", false},
+		"a count":                   {"customers", "", eightVisits("%d"), "customers", false},
+		"a height":                  {"child", "", eightVisits("%d.5"), "child", false},
+		"yes or no":                 {"phone", "", func(i int) string { return fmt.Sprint(i % 2) }, "phone", false},
+		"the text of an email":      {"email", "", eightVisits("you have won prize %d so call now"), "email", false},
+		"none is stated":            {"patient", "none", eightVisits("P%d"), "patient", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			table := clinic(t, c.header, dataset.Options{Person: c.person}, c.cells)
+			names := ml.Names(table.Columns)
+			if got := strings.Join(names[:len(names)-2], ","); got != c.want || (table.Persons != nil) != c.hasPersons {
+				t.Errorf("the features are %v, and %d rows have a person", names, len(table.Persons))
+			}
+		})
+	}
+}
+
+func TestNoneNamesAColumnOnlyIfThatCanIdentifyPersons(t *testing.T) {
+	o := dataset.Options{Person: dataset.NoPersons}
+	if table := clinic(t, "none", o, eightVisits("%d")); table.PersonColumn != "none" {
+		t.Errorf("with 40 ids, the person column is %q", table.PersonColumn)
+	}
+	if table := clinic(t, "None", o, func(row int) string { return fmt.Sprint(row % 2) }); table.Persons != nil {
+		t.Errorf("a checkbox gives the persons %v", table.Persons)
+	}
+}
+
+func TestRowsWithoutARecognisedIDAreOnePerson(t *testing.T) {
+	for _, missing := range []int{16, 200} {
+		table := clinic(t, "patient", dataset.Options{}, func(row int) string {
+			if row < missing {
+				return ""
+			}
+			return fmt.Sprint("P", row/8)
+		})
+		if table.Individuals[0] != table.Individuals[missing-1] || table.HasPerson("") {
+			t.Errorf("%d missing ids: the individuals are %v", missing, table.Individuals)
+		}
+		if shareFold := table.Units[0] == table.Units[missing-1]; shareFold != (missing == 16) {
+			t.Errorf("%d missing ids: the folds' groups are %v", missing, table.Units)
+		}
+	}
+}
+
+func TestARecognisedPersonColumnStaysIfItIsTheOnlyFeature(t *testing.T) {
+	rows := "user,rating\n"
+	for i := range 100 {
+		rows += fmt.Sprintf("u%d,%d\n", i/5, i%3)
+	}
+	table, err := dataset.Read(strings.NewReader(rows), dataset.Options{})
+	if err != nil || len(table.Columns) != 1 || !slices.Equal(table.Identifying, []string{"user"}) {
+		t.Errorf("got %+v, %v", table, err)
+	}
+}
+
+func TestIDNames(t *testing.T) {
+	for _, name := range []string{"id", "PassengerId", "patientid", "orderid", "order id", "USUBJID", "my_userid"} {
+		if !dataset.IsIDName(name) {
+			t.Errorf("%s is no id", name)
+		}
+	}
+	for _, name := range []string{"lipid", "LIPID", "Acid", "price_paid", "humid", "fluid", "squid", "bid"} {
+		if dataset.IsIDName(name) {
+			t.Errorf("%s is an id", name)
+		}
+	}
+}
+
+func TestNoPersonIsProposedForAMeasurementOrAListOfAnswers(t *testing.T) {
+	answers := []string{"bus", "car", "bike", "train", "walk", "taxi"}
+	for name, cell := range map[string]func(group int) string{
+		"cholesterol": func(group int) string { return fmt.Sprint(150 + 3*group) },
+		"travels by": func(group int) string {
+			var chosen []string
+			for bit, answer := range answers {
+				if (group+1)&(1<<bit) != 0 {
+					chosen = append(chosen, answer)
+				}
+			}
+			return strings.Join(chosen, "/")
+		},
+	} {
+		random, rows := rand.New(rand.NewPCG(5, 5)), "hours,"+name+",score\n"
+		for group, level := range random.Perm(60) {
+			for range 6 {
+				rows += fmt.Sprintf("%.2f,%s,%.2f\n", random.Float64(), cell(group), float64(level)+30*random.Float64())
+			}
+		}
+		table, err := dataset.Read(strings.NewReader(rows), dataset.Options{})
+		if err != nil || strings.Contains(fmt.Sprint(table.Notes), "--person") {
+			t.Errorf("%s: the notes are %q: %v", name, table.Notes, err)
+		}
+	}
+}

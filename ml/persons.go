@@ -1,0 +1,34 @@
+package ml
+
+import (
+	"regexp"
+	"strings"
+)
+
+// PersonNouns is a regular expression for the nouns in the names of columns that identify individuals.
+const PersonNouns = `patient|subject|u?subj|person|participant|volunteer|respondent|speaker|writer|student|child|player|` +
+	`athlete|user|customer|client|employee|donor|animal|mouse|rat|cow|specimen`
+
+// IDEnding is a regular expression for what may follow a noun in the ColumnKey of an id column.
+const IDEnding = `s?(id|no|nr|num|number|name|code)?$`
+
+// ManyPersons is the number of distinct values from which the name alone shows that a column identifies persons. With
+// fewer, it may be a category: in surveys, pid is the party identification, on a scale of up to nine levels.
+const ManyPersons = 10
+
+var personName = regexp.MustCompile(`^(` + PersonNouns + `|id|pid|(full)?name)` + IDEnding +
+	`|^(` + PersonNouns + `)?(email(address)?|(tele)?phone|mrn)` + IDEnding)
+
+// HasPersonName reports whether c is named like a column that identifies persons, such as patient_id or email. Numbers
+// under a plural, such as customers, are a count.
+func (c *Column) HasPersonName() bool {
+	key := ColumnKey(c.Name)
+	isCount := !c.Text && strings.HasSuffix(key, "s")
+	return !isCount && c.Date == "" && personName.MatchString(key)
+}
+
+// MayIdentifyPersons reports whether c has such a name, and may have ManyPersons distinct values.
+func (c *Column) MayIdentifyPersons() bool {
+	hasMany := len(c.Values)+c.Hidden >= ManyPersons || c.Max >= ManyPersons-1 // ids may start at 0
+	return hasMany && c.HasPersonName()
+}
