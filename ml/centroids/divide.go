@@ -108,9 +108,14 @@ func FromRows(columns []ml.Column, n int, row func(int) ml.Row, minRows int, rel
 	if unmasked == nil || !needsMask {
 		return unmasked
 	}
-	s := divide(columns, n, func(i int) ml.Row { return maskRareCategories(visible, row(i)) }, least)
-	if s != nil {
-		s.variants = append(slices.Clone(unmasked.variants), unmasked)
+	masked := func(i int) ml.Row { return maskRareCategories(visible, row(i)) }
+	s := divide(columns, n, masked, least)
+	if s == nil {
+		return nil
+	}
+	s.variants = append(slices.Clone(unmasked.variants), unmasked)
+	if related.Individuals != nil && !related.ArePersons { // stored cards have counted each copy
+		s.variants = append(s.variants, divide(columns, n, masked, minSize{count: least.count}))
 	}
 	return s
 }

@@ -26,9 +26,9 @@ const minSimilarity = 0.15
 // t.Units, t.Originals and t.Individuals.
 func (f *file) groupRows(t *Dataset) {
 	answers := t.targetColumn()
-	originals, copies, areRare := rowmatch.Duplicates(t.Len(), t.cells, answers, slices.ContainsFunc(t.Columns, ml.Column.IsFreeText))
+	originals, copies, inflateScore := rowmatch.Duplicates(t.Len(), t.cells, answers, slices.ContainsFunc(t.Columns, ml.Column.IsFreeText))
 	t.Originals = originals
-	if originals != nil && !areRare {
+	if inflateScore {
 		t.Units = originals
 		f.hint("%d of %d rows are duplicates. Cross-validation keeps them in the same fold.", copies, t.Len())
 	}

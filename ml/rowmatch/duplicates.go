@@ -6,14 +6,16 @@ import (
 	"math/rand/v2"
 	"slices"
 
+	"caucus/ml"
 	"caucus/ml/table"
 )
 
-// Duplicates finds copied rows, which would inflate a cross-validation score. first[i] is the first row with the same
-// features as row i, and copies is the number of rows that repeat an earlier one, target included. It returns nil if rows
-// are equal only by chance: new data would repeat training rows too, so the score is fair. Copies areRare in under 1% of
-// the rows, where they change the accuracy by one point at most.
-func Duplicates(n int, features []*table.Column, answers *table.Column, hasFreeText bool) (first []int32, copies int, areRare bool) {
+// Duplicates finds copied rows. first[i] is the first row with the same features as row i, and copies is the number of
+// rows that repeat an earlier one, target included. It returns nil if rows are equal only by chance.
+//
+// inflateScore says that cross-validation must keep the copies together. It need not if they are under 1% of the rows,
+// which changes the accuracy by one point at most. Nor need it if chance may explain them: new data would repeat them too.
+func Duplicates(n int, features []*table.Column, answers *table.Column, hasFreeText bool) (first []int32, copies int, inflateScore bool) {
 	const minCopies = 3
 	rows := make([]uint64, n)
 	for _, c := range features {
@@ -30,13 +32,25 @@ func Duplicates(n int, features []*table.Column, answers *table.Column, hasFreeT
 	if copies < minCopies || copies < 3*otherAnswer {
 		return nil, 0, false
 	}
-	if 100*equal < n { // taking so few for copies costs nothing, even if they are equal by chance
-		return first, copies, true
-	}
-	if !hasFreeText && byChance(rows, append(slices.Clip(features), answers)) {
+	inflateScore = 100*equal >= n && (hasFreeText || !byChance(rows, append(slices.Clip(features), answers)))
+	if !inflateScore && !fewRepeatOften(rows) {
 		return nil, 0, false
 	}
-	return first, copies, false
+	return first, copies, inflateScore
+}
+
+// fewRepeatOften reports whether some row occurs often enough to form a centroid, although under a tenth of the distinct
+// rows repeat at all. In a narrow table, byChance cannot tell its copies from a common value.
+func fewRepeatOften(rows []uint64) bool {
+	counts := Count(rows)
+	repeated, most := 0, 0
+	for _, n := range counts {
+		most = max(most, n)
+		if n > 1 {
+			repeated++
+		}
+	}
+	return most >= ml.MinRows && 10*repeated < len(counts)
 }
 
 // byChance reports whether the columns have so few values that rows must repeat. The signs are that rows still repeat after
