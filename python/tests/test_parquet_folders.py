@@ -10,6 +10,7 @@ import os
 import pathlib
 import random
 import subprocess
+import warnings
 from collections.abc import Callable
 from typing import Any
 
@@ -158,6 +159,19 @@ def test_random_folder_is_read_and_copied(predict: Run, seed: int) -> None:
     assert minutes == pytest.approx([None if t is None else t / datetime.timedelta(minutes=1) for t in waited])
 
 
+def test_periods_are_read_as_in_csv(predict: Run) -> None:
+    frequencies = "Y Y-JUN Q Q-MAR M 2M W W-WED W-SAT B D h min s ms us ns".split()
+    times = pd.to_datetime(["2023-05-17 10:05:07.123456789", "1969-12-26 23:59:59.999999999", "1901-01-01 00:00:00.0", None])
+    with warnings.catch_warnings():
+        warnings.simplefilter("ignore", FutureWarning)  # periods of business days are deprecated
+        rows = pd.DataFrame({f"in {f}": times.to_period(f) for f in frequencies}, index=times.to_period("M"))
+        rows.assign(größe=1.5).to_parquet("parts/part-0.parquet")
+        want = pd.read_csv(io.StringIO(rows.to_csv()), dtype=str)
+    assert predict("--save", "out.csv").returncode == 0
+    got = pd.read_csv("out.csv", dtype=str)
+    pd.testing.assert_frame_equal(got[want.columns], want)
+
+
 def differences() -> dict[str, tuple[dict[str, Any], dict[str, Any], str]]:
     """Returns pairs of parts that are refused, and a word of the cause."""
     import pyarrow as pa
@@ -178,7 +192,7 @@ def differences() -> dict[str, tuple[dict[str, Any], dict[str, Any], str]]:
         "zone": pair(pa.timestamp("us"), pa.timestamp("us", "UTC"), "isAdjustedToUTC"),
         "nested unit": pair(pa.list_(pa.duration("s")), pa.list_(pa.duration("ms")), "as CSV", [1]),
         "list size": pair(pa.list_(pa.int8(), 1), pa.list_(pa.int8()), "as CSV", [1]),
-        "period": (periods("M"), periods("D"), "as CSV"),
+        "period": (periods("M"), periods("D"), "period D"),
         "overflow": (far, {"odd": pa.array([1], pa.duration("ns"))}, "out of range"),
         "order": ({"odd": [1], "b": [2]}, {"b": [2], "odd": [1]}, "instead of"),
         "missing": ({"b": [2], "odd": [1]}, {"b": [2]}, "lacks"),

@@ -25,6 +25,7 @@ type parquetType struct {
 	kind        parquet.Type
 	duration    time.Duration  // the unit, if its numbers are durations
 	zone        *time.Location // of its timestamps
+	period      period         // nil unless its numbers are pandas' periods
 	isFloat     bool
 	isInteger   bool // signed, and neither a time nor a decimal
 	isTimestamp bool
@@ -33,7 +34,10 @@ type parquetType struct {
 func newParquetType(kind parquet.Type, arrow arrowField) parquetType {
 	c := parquetType{kind: kind, duration: arrow.duration, zone: timeZone(arrow.zone)}
 	c.isFloat = kind.Kind() == parquet.Float || kind.Kind() == parquet.Double
-	c.isInteger = arrow.duration == 0 && (kind.Kind() == parquet.Int32 || kind.Kind() == parquet.Int64)
+	if kind.Kind() == parquet.Int64 {
+		c.period = periodOf(arrow)
+	}
+	c.isInteger = arrow.duration == 0 && c.period == nil && (kind.Kind() == parquet.Int32 || kind.Kind() == parquet.Int64)
 	if logical := kind.LogicalType(); logical != nil {
 		integer, ok := logical.Value.(*format.IntType)
 		c.isInteger = c.isInteger && ok && integer.IsSigned
@@ -72,6 +76,8 @@ func (c *parquetType) cell(v parquet.Value) string {
 		const day1970 = 2_440_588
 		t := v.Int96()
 		return table.ISODate(time.Unix((int64(t[2])-day1970)*24*60*60, int64(t[1])<<32|int64(t[0])).UTC(), false)
+	case c.period != nil:
+		return c.period(v.Int64())
 	case c.duration != 0:
 		return table.Decimal(float64(v.Int64())*float64(c.duration)/float64(time.Minute)) + " minutes"
 	case older != nil && *older == deprecated.Interval:

@@ -122,8 +122,8 @@ func (p *parquetTable) findColumns(o tablefile.Layout) {
 		stored := p.stored[position]
 		c := parquetColumn{name: stored.Name(), stored: stored, position: position}
 		arrow := stored.arrow
-		if strings.HasPrefix(c.name, "__index_level_") { // row hashes depend on reading it by its Parquet type alone
-			arrow = arrowField{}
+		if strings.HasPrefix(c.name, "__index_level_") { // row hashes depend on reading it without Arrow's zone and unit
+			arrow = arrowField{extension: arrow.extension}
 		}
 		if stored.Leaf() && !stored.Repeated() {
 			c.parquetType = newParquetType(stored.Type(), arrow)

@@ -39,6 +39,8 @@ func storedColumns(part *parquetPart, f *parquet.File) (columns []*storedColumn)
 		} else if c.arrow.duration != 0 {
 			c.unit = c.arrow.duration
 			c.declared += " (DURATION)"
+		} else if periodOf(c.arrow) != nil {
+			c.declared += " (period " + frequencyOf(c.arrow) + ")"
 		}
 		columns = append(columns, c)
 	}
