@@ -58,6 +58,7 @@ func Open(path string, o Options) (*Dataset, error) {
 
 // Read builds a dataset from a file in any format of package tablefile. The error lists the file's problems, one per line.
 func Read(r io.Reader, o Options) (*Dataset, error) {
+	o.Layout.Streamed = !o.IsForeign // the sample limits the memory, but not the time
 	reader, err := tablefile.Open(r, o.Layout)
 	if err != nil {
 		return nil, err

@@ -38,7 +38,7 @@ type Layout struct {
 	// Partitioned reads a folder of Parquet parts as Spark and Dask do: year=2024/ is a column, and part.2 precedes
 	// part.10. It is for prediction only, since stored hashes depend on the order of the training rows.
 	Partitioned bool `json:"-"`
-	// Streamed says that the caller keeps no rows, so Parquet's size limits apply only to each row group.
+	// Streamed says that the caller limits the rows that it keeps, so Parquet's size limits apply only to each row group.
 	Streamed bool `json:"-"`
 
 	Progress func(part float64) `json:"-"` // called often, with the part of the file that is read, from 0 to 1

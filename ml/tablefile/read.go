@@ -12,12 +12,7 @@ import (
 	"caucus/ml/table"
 )
 
-// Limits that keep a table from exhausting memory.
-const (
-	maxCells    = 30_000_000
-	maxBytes    = 400 << 20
-	maxProblems = 10
-)
+const maxProblems = 10
 
 // A Table is the rows of a file, in columns.
 type Table struct {
@@ -25,7 +20,8 @@ type Table struct {
 	Rows    int
 	Notes   []string        // messages for the user about how the file was read
 	Advice  []advice.Advice // the advice in Notes
-	Totals  []bool          // marks the input rows that were dropped as totals of other rows; nil if there are none
+	InFile  []int           // for each row, its index in the Reader; totals, and rows outside the sample, leave gaps
+	Totals  []bool          // marks those gaps
 
 	FormerNames map[string]string // see Reader.FormerNames
 
@@ -49,10 +45,14 @@ func (t *Table) HasRow(name string) bool {
 	return slices.Contains(t.skipped, name) || len(t.Columns) > 0 && t.Columns[0].Form.Text && t.Columns[0].Count(100_000)[name] == 1
 }
 
-// Read reads all rows. The error lists up to maxProblems problems, one per line.
-func Read(r *Reader) (*Table, error) {
-	t := &Table{skipped: r.skipped, firstRow: r.firstRow, FormerNames: r.FormerNames()}
-	problems, err := t.read(r, true)
+// Read reads all rows or, if they exceed maxSize, a uniform random sample. The error lists up to maxProblems problems,
+// one per line.
+func Read(r *Reader) (*Table, error) { return read(r, maxSize) }
+
+func read(r *Reader, limit capacity) (*Table, error) {
+	t := &Table{Columns: r.newColumns(), skipped: r.skipped, firstRow: r.firstRow, FormerNames: r.FormerNames()}
+	rows := newSampler(t, limit)
+	problems, err := r.forEachRow(rows.add)
 	if err != nil {
 		problems = append(problems, err.Error())
 	}
@@ -62,14 +62,23 @@ func Read(r *Reader) (*Table, error) {
 	if len(problems) > 0 {
 		return nil, errors.New(strings.Join(problems, "\n"))
 	}
+	rows.finish()
 	if t.Rows == 0 {
 		return nil, errors.New("the file has no rows below its header")
 	}
 	if isTotal, first := table.DropTotals(t.Columns); isTotal != nil {
 		n := t.Rows - t.Columns[0].Added()
 		t.Rows -= n
-		t.Totals = isTotal
+		keep := make([]bool, len(isTotal))
+		for i := range keep {
+			keep[i] = !isTotal[i]
+		}
+		t.InFile = table.Filter(t.InFile, keep)
 		t.note("Skipped (totals of other rows): %s, such as %.100q.", phrase.Count(n, "row", "rows"), strings.Join(Filled(first), " "))
+	}
+	t.Totals = slices.Repeat([]bool{true}, rows.seen)
+	for _, index := range t.InFile {
+		t.Totals[index] = false
 	}
 	t.Notes = append(t.Notes, table.InferForms(t.Columns, r.Separator())...)
 	if sheet, ok := r.source.(sheetRows); ok {
@@ -89,16 +98,12 @@ func ScanForms(r *Reader) ([]table.Form, error) { return scanForms(r, false) }
 func GuessForms(r *Reader) ([]table.Form, error) { return scanForms(r, true) }
 
 func scanForms(r *Reader, guesses bool) (forms []table.Form, err error) {
-	t := &Table{}
-	problems, err := t.read(r, false)
-	if err != nil {
+	columns := r.newColumns()
+	if err := r.scan(columns); err != nil {
 		return nil, err
 	}
-	if len(problems) > 0 {
-		return nil, errors.New(problems[0])
-	}
-	table.InferForms(t.Columns, r.Separator())
-	for _, c := range t.Columns {
+	table.InferForms(columns, r.Separator())
+	for _, c := range columns {
 		if c.IsAmbiguous() && !guesses {
 			c.Form = table.Form{Text: true}
 		}
@@ -107,40 +112,44 @@ func scanForms(r *Reader, guesses bool) (forms []table.Form, err error) {
 	return forms, nil
 }
 
-// read scans all rows for clues to each column's type and format. If keep is set, it also stores the cells.
-func (t *Table) read(r *Reader, keep bool) (problems []string, err error) {
-	for i, name := range r.Names() {
-		c := table.NewColumn(name, r.isTimestamp(i))
-		c.Unnamed = r.Header()[i] == ""
-		c.IsRangeIndex = r.IsRangeIndex(i)
-		t.Columns = append(t.Columns, c)
+func (t *Reader) newColumns() (columns []*table.Column) {
+	for i, name := range t.Names() {
+		c := table.NewColumn(name, t.isTimestamp(i))
+		c.Unnamed = t.Header()[i] == ""
+		c.IsRangeIndex = t.IsRangeIndex(i)
+		columns = append(columns, c)
 	}
-	if rows, ok := r.source.(*parquetRows); ok && !keep {
-		return nil, rows.Scan(t.Columns)
+	return columns
+}
+
+// scan gives each column the evidence for its type and format, and stores no cell.
+func (t *Reader) scan(columns []*table.Column) error {
+	if rows, ok := t.source.(*parquetRows); ok {
+		return rows.Scan(columns)
 	}
-	bytes := 0
+	problems, err := t.forEachRow(func(cells []string) {
+		for i, c := range columns {
+			c.Scan(cells[i])
+		}
+	})
+	if err == nil && len(problems) > 0 {
+		return errors.New(problems[0])
+	}
+	return err
+}
+
+// forEachRow passes on the remaining rows. It returns the problems of the bad ones, and stops at maxProblems.
+func (t *Reader) forEachRow(use func(cells []string)) (problems []string, err error) {
 	for len(problems) < maxProblems {
-		cells, err := r.Next()
-		switch {
+		switch cells, err := t.Next(); {
+		case err == nil:
+			use(cells)
 		case err == io.EOF:
 			return problems, nil
-		case err != nil && errors.As(err, new(RowError)):
+		case errors.As(err, new(RowError)):
 			problems = append(problems, err.Error())
-			continue
-		case err != nil:
+		default:
 			return problems, err
-		case keep && ((t.Rows+1)*len(cells) > maxCells || bytes > maxBytes):
-			t.note("The file is very large: only its first %d rows are used.", t.Rows)
-			return problems, nil
-		}
-		t.Rows++
-		for i, c := range t.Columns {
-			if keep {
-				c.Add(cells[i])
-				bytes += len(cells[i])
-			} else {
-				c.Scan(cells[i])
-			}
 		}
 	}
 	return problems, nil

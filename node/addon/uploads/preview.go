@@ -54,6 +54,7 @@ func firstRows(p *api.Preview, path string, layout tablefile.Layout) error {
 		return err
 	}
 	defer file.Close()
+	layout.Streamed = true
 	rows, err := tablefile.Open(file, layout)
 	if err != nil {
 		return err
