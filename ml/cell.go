@@ -86,7 +86,7 @@ func (c *Column) meansUnknown(s string) bool {
 
 // WithPeerFormats returns c with its number format completed from others, the same column in teammates' tables. It adopts
 // their unit, such as kg, if they agree on one. If they have percentages and c's numbers are over 20 times smaller, it
-// records that c stores 12% as 0.12.
+// records that c stores 12% as 0.12. If the numbers of both are about equally small, c stores 0.3% as 0.3.
 func (c Column) WithPeerFormats(others []*Column) Column {
 	unit, same := c.Form.Unit, true
 	for _, other := range others {
@@ -94,8 +94,12 @@ func (c Column) WithPeerFormats(others []*Column) Column {
 			unit = cmp.Or(unit, other.Form.Unit)
 			same = same && unit == other.Form.Unit
 		}
-		if other.Form.Percent && !c.Form.Percent && c.Max > c.Min && 20*c.largest() < other.largest() {
+		switch {
+		case !other.Form.Percent || c.Form.Percent || c.storesFractions || c.Max <= c.Min:
+		case 20*c.largest() < other.largest():
 			c.storesFractions = true
+		case c.largest() <= 1 && other.largest() < 3*c.largest() && c.largest() < 3*other.largest():
+			c.Form.Percent = true
 		}
 	}
 	if same {

@@ -29,7 +29,7 @@ func (c *Column) hasFractionOf(x float64) bool {
 	if c.Form.Percent || c.Max <= c.Min {
 		return false
 	}
-	return c.storesFractions || c.largest() <= 1 && math.Abs(x) > 1.5*c.largest() || c.largest() < 5 && c.IsOutOfBounds(x)
+	return c.storesFractions || c.largest() <= 1 || c.largest() < 5 && c.IsOutOfBounds(x)
 }
 
 // forPercentages returns a copy of c that reads every percentage on the same scale: "12%" is always 12, or always 0.12. It
