@@ -16,7 +16,8 @@ const (
 // them, and its error message. For a ZIP archive, that text is part of the name of its first entry.
 var unsupportedFormats = []struct{ start, marker, problem string }{
 	{"{", "", `This is a binary XGBoost file. Save it as JSON: model.save_model("model.json")`},
-	{"[", "", `This is a list of trees, not the whole model. Save it with: model.save_model("model.json")`},
+	{"[", "nodeid", `This is a list of trees, not the whole model. Save it with: model.save_model("model.json")`},
+	{"[", "", "This is a JSON list, not a model. If it is a table, save it as CSV or JSON Lines"},
 	{"<", "", "This is a web page, not a model. Download the file itself"},
 	{"\x80", "", isPickle},
 	{"x\x01", "", isPickle}, // joblib.dump(compress=N) writes one of these four zlib headers

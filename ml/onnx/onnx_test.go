@@ -156,7 +156,7 @@ func TestUnsupportedFilesAreRejectedWithAReason(t *testing.T) {
 		}
 	}
 	for start, want := range map[string]string{
-		"\x80\x04\x95": "pickle", "{L\x00": "save_model", "[\n  {": "save_model", "CBM1": "CatBoost", "tree\nversion=v4": "LightGBM", "": "caucus.share",
+		"\x80\x04\x95": "pickle", "{L\x00": "save_model", "[\n  { \"nodeid\"": "save_model", "CBM1": "CatBoost", "tree\nversion=v4": "LightGBM", "": "caucus.share",
 		"x^\x95": "pickle", "PK\x03\x04..model/data.pkl": "PyTorch", "PK\x03\x04..1402.npy": "skops", "PK\x03\x04..metadata.json": "Keras",
 	} {
 		if _, err := onnx.Kind([]byte(start)); err == nil || !strings.Contains(err.Error(), want) {

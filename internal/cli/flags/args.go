@@ -1,9 +1,11 @@
 package flags
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -13,6 +15,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
 	"caucus/internal/settings"
+	"caucus/internal/textfile"
 	"caucus/ml/modelfile"
 	"caucus/ml/onnx"
 	"caucus/ml/train"
@@ -90,7 +93,7 @@ func unexpectedArgument(word string) error {
 // settingFor returns the flag that a positional argument stands for, such as "data" for iris.csv, or "". If the word is
 // part of a pasted invitation (inMessage), only its file extension counts.
 func settingFor(word string, inMessage bool) settings.Key {
-	if strings.EqualFold(filepath.Ext(word), ".json") && jsonLines.Match(settings.StartOf(word, 4<<20)) {
+	if strings.EqualFold(filepath.Ext(word), ".json") && isJSONTable(word) {
 		return settings.Data
 	}
 	if onnx.IsLightGBM(settings.StartOf(word, 100)) {
@@ -104,7 +107,7 @@ func settingFor(word string, inMessage bool) settings.Key {
 	switch {
 	case inMessage:
 		return ""
-	case isModelFile(word):
+	case isModelFile(word) && !isJSONTable(word):
 		return settings.ModelFile
 	case word == settings.Flowers || word == settings.Example || state.Exists(word):
 		return settings.Data
@@ -125,9 +128,19 @@ func isSite(word string) bool {
 	return ok && !strings.Contains(rest, "/")
 }
 
-// jsonLines matches where one JSON object ends and another starts on a new line. A JSON Lines table has that, and a
-// model in JSON does not.
-var jsonLines = regexp.MustCompile(`\}\s*\n\{`)
+var (
+	jsonStart = regexp.MustCompile(`^\s*(\[|\{\s*")`)
+
+	// jsonModel matches the start of what XGBoost, LightGBM, CatBoost and Keras save as JSON.
+	jsonModel = regexp.MustCompile(`"learner"\s*:\s*\{\s*"[a-z]|"nodeid\\?":\s*0,\s*\\?"(depth|leaf)|"max_feature_idx"|` +
+		`"(features_info|ctr_data|model_info)"\s*:\s*\{|"class_name"\s*:\s*"\w+",\s*"config"`)
+)
+
+// isJSONTable reports whether a file is JSON, and no known model. The reader of tables then says which layout it needs.
+func isJSONTable(path string) bool {
+	start, _ := io.ReadAll(textfile.NewReader(bytes.NewReader(settings.StartOf(path, 4096)))) // it may end in mid-character
+	return jsonStart.Match(start) && !jsonModel.Match(start)
+}
 
 func isModelFile(path string) bool {
 	_, err := onnx.Kind(settings.StartOf(path, 100))
