@@ -2,6 +2,7 @@ package sniff
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -35,13 +36,37 @@ func addsUp(r *reading) bool {
 	})
 }
 
-// unknownClasses returns the names in a distribution that is no vote, if it has one for each class. Otherwise it is nil.
-func (d *detector) unknownClasses(r *reading) []string {
+// scoredClasses returns the sorted names in a reading that is only a probability for each of them. Otherwise it is nil.
+func scoredClasses(r *reading) []string {
 	answers := present(r.answers)
-	if !r.Prediction.IsZero() || r.fits() || answers == nil || !addsUp(r) || len(answers[0].Named) != len(d.Card.Labels) {
+	if !r.Prediction.IsZero() || answers == nil || !addsUp(r) {
 		return nil
 	}
 	return slices.Sorted(maps.Keys(answers[0].Named))
+}
+
+// unknownClasses returns the names in a distribution that is no vote, if it has one for each class. Otherwise it is nil.
+func (d *detector) unknownClasses(r *reading) []string {
+	if names := scoredClasses(r); !r.fits() && len(names) == len(d.Card.Labels) {
+		return names
+	}
+	return nil
+}
+
+// distributionAdvice says how to make votes of a distribution that detection has passed over.
+func (d *detector) distributionAdvice(r *reading) string {
+	names, settings := scoredClasses(r), contract.Settings{Probabilities: r.Probabilities.String()}
+	switch {
+	case r.fits() && len(d.Card.Labels) > 0:
+		return "Select its probabilities with " + settings.Flags()
+	case d.HasTable && d.unknownClasses(r) != nil:
+		settings.Values = strings.Join(names, "=CLASS,") + "=CLASS"
+		return fmt.Sprintf("Select its probabilities, and map their names, with %.400s", settings.Flags())
+	case d.HasTable:
+		return fmt.Sprintf("It has probabilities for other classes than %.200s. Check --data and --label", strings.Join(d.Card.Labels, ", "))
+	}
+	const text = "Add the app's training table with --data, or name its classes and probabilities with%.200s %.200s"
+	return fmt.Sprintf(text, cmp.Or(shell.Flag("label-names", strings.Join(names, ",")), " --label-names"), settings.Flags())
 }
 
 // probabilitiesIn returns the reading of the member of an object that has the probabilities, or nil.

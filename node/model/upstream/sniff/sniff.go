@@ -101,6 +101,7 @@ func (d *detector) withoutReading(all []*reading) (result Result, err error) {
 		_, err = result.Reply.Read(first, d.Card)
 	}
 	fields := filter(all, func(r *reading) bool { return r.fits() && !d.isEcho(r) && (r.varies() || !isMetadataKey(r.key)) })
+	distributions := filter(all, func(r *reading) bool { return scoredClasses(r) != nil })
 	switch {
 	case !d.Stated.Prediction.IsZero() && errors.Is(err, contract.ErrNoMatch):
 		err = fmt.Errorf("%w that --reply matches", contract.ErrNoMatch)
@@ -109,6 +110,8 @@ func (d *detector) withoutReading(all []*reading) (result Result, err error) {
 		err = fmt.Errorf("%w. Map them with %.200s", err, contract.Settings{Values: values}.Flags())
 	case len(fields) > 0:
 		err = fmt.Errorf("%v. Select its prediction with %s", err, d.listFlags(fields...))
+	case len(distributions) > 0 && d.Card.Number == nil && d.Stated.Probabilities.IsZero():
+		err = fmt.Errorf("%v. %s", err, d.distributionAdvice(distributions[0]))
 	case len(named) > 0 && d.Card.Number == nil && d.Stated.Values == nil:
 		err = fmt.Errorf("%w. If that is a prediction, map it to a class with --reply-values. For regression, add --as number", err)
 	}

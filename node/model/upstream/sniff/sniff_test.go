@@ -77,6 +77,18 @@ func TestOneReplyInterpretationAppliesToAllReplies(t *testing.T) {
 		"other class names as keys": {digits, pair{
 			`{"probabilities":{"Died":0.8,"Survived":0.2}}`, `{"probabilities":{"Died":0.3,"Survived":0.7}}`,
 		}, "", "- -", "--reply-values Died=CLASS,Survived=CLASS"},
+		"a constant distribution under another key": {churn, pair{
+			`{"top_probs":[{"label":"stay","score":0.3},{"label":"churn","score":0.7}]}`,
+			`{"top_probs":[{"label":"stay","score":0.3},{"label":"churn","score":0.7}]}`,
+		}, "", "- -", "Select its probabilities with --reply-probabilities '$.top_probs[*].score'"},
+		"other class names under another key": {digits, pair{
+			`{"top_probs":[{"label":"wet","score":0.3},{"label":"dry","score":0.7}]}`,
+			`{"top_probs":[{"label":"wet","score":0.8},{"label":"dry","score":0.2}]}`,
+		}, "0 1", "- -", "--reply-probabilities '$.top_probs[*].score' --reply-values dry=CLASS,wet=CLASS"},
+		"other class names under another key, without a table": {ml.Card{}, pair{
+			`{"top_probs":[{"label":"wet","score":0.3},{"label":"dry","score":0.7}]}`,
+			`{"top_probs":[{"label":"wet","score":0.8},{"label":"dry","score":0.2}]}`,
+		}, "", "- -", "--label-names dry,wet --reply-probabilities '$.top_probs[*].score'"},
 		"a threshold is no prediction": {digits, pair{
 			`{"probability":0.9,"threshold":0.5}`, `{"probability":0.2,"threshold":0.5}`,
 		}, "1 0", "1[0.1 0.9] 0[0.8 0.2]", ""},
