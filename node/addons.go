@@ -17,7 +17,6 @@ import (
 	"caucus/node/addon/pack"
 	"caucus/node/addon/uploads"
 	"caucus/node/api"
-	"caucus/node/input"
 	"caucus/node/names"
 	"caucus/node/scoring"
 	"caucus/node/scoring/heldout"
@@ -59,7 +58,7 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 	n.team.Refresh() // update the team's snapshot (View) with what the add-ons have loaded from disk
 	test.StartMeasuring()
 	n.addOns = addOnStatus{
-		adoptNames: finder.Adopt, namesNote: finder.Note, labels: labelled.Labels, extraColumns: labelled.ExtraColumns,
+		adoptNames: finder.Adopt, namesNote: finder.Note, labels: labelled.Labels,
 		newTableNote: test.NewTableNotice, teamHasHandOut: test.IsHandedOut, fetchTable: test.FetchTable, handsOut: test.Offered != nil,
 	}
 	if test.Taken != nil {
@@ -130,7 +129,6 @@ type addOnStatus struct {
 	adoptNames     func(context.Context, *team.View)
 	namesNote      func() (note string, adopted bool)
 	labels         func() api.Labels
-	extraColumns   func(features input.Names) []string
 	newTableNote   func() string
 	teamHasHandOut func() bool
 	fetchTable     func(context.Context) error
@@ -143,7 +141,6 @@ var noAddOns = addOnStatus{
 	adoptNames:     func(context.Context, *team.View) {},
 	namesNote:      func() (string, bool) { return "", false },
 	labels:         func() api.Labels { return api.Labels{} },
-	extraColumns:   func(input.Names) []string { return nil },
 	newTableNote:   func() string { return "" },
 	teamHasHandOut: func() bool { return false },
 }

@@ -86,6 +86,7 @@ func testUntrustedMembersLabelsDoNotAffectWeights(t *simulation.T) {
 	if _, err := clientOf(liar).AddLabels(t.Context(), labels); err != nil {
 		t.Fatal(err)
 	}
+	shareLabels(t, liar)
 	eventually(t, "true", func() string {
 		found, err := clientOf(ana).Doctor(t.Context())
 		return fmt.Sprint(err == nil && strings.Contains(fmt.Sprint(found), "40 labelled rows of liar"))

@@ -48,6 +48,7 @@ func TestAMemberStaysMutedWhileTheLabelledRowsAreOffline(t *testing.T) {
 		ana.LabelsFrom = []string{"bo"}
 		nodes := runAll(t, root, ana, clinic(t, "bo", 80), noisyClinic(t, "cy", 1600))
 		teach(t, nodes[1], patients(80, 9, "0", "1"))
+		shareLabels(t, nodes[1])
 		settledWeights(t, nodes[0])
 		nodes[1].Close()
 		nodes[0].Close()

@@ -25,6 +25,7 @@ func testLearnedWeightsLetBestMemberOutvoteMajority(t *simulation.T) {
 	if _, err := clientOf(ana).AddLabels(t.Context(), labelled); err != nil {
 		t.Fatal(err)
 	}
+	shareLabels(t, ana)
 	const summary = "yes ok 3/3: 1 of 3 predicts yes; bo and cy predict no, but the votes for yes have more weight"
 	for n, reason := range map[*running]string{
 		ana: "your model has extra weight (self weight) on rows like your own",

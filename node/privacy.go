@@ -49,15 +49,28 @@ func (c Config) card() team.Card {
 	return card
 }
 
-// withheldFeatures returns the table's features that c.Withheld names, in any spelling, and a guessed person column.
+// withheldFeatures returns the table's features that c.Withheld or c.Drop names, in any spelling, and a guessed person column.
 func (c Config) withheldFeatures() []string {
 	if c.Table == nil {
 		return nil
 	}
-	names := append(slices.Clone(c.Withheld), c.Table.PersonsFrom())
+	names := slices.Concat(c.Withheld, c.Drop, []string{c.Table.PersonsFrom()})
 	names = slices.DeleteFunc(names, func(name string) bool { return name == "" })
 	return privacy.DroppedFeatures(slices.Concat(c.Table.Columns, c.Table.Constant), names, nil)
 }
+
+// sentColumns returns the columns that --send-rows sends.
+func (c Config) sentColumns() []string {
+	if c.Table == nil || c.Model.Card().IsImageModel() {
+		return nil
+	}
+	withheld := c.withheldFeatures()
+	names := ml.Names(slices.Concat(c.Table.Columns, c.Table.Constant))
+	return slices.DeleteFunc(names, func(name string) bool { return slices.Contains(withheld, name) })
+}
+
+// SampleDisclosure tells the owner what follows from --send-rows.
+func (c Config) SampleDisclosure() string { return privacy.SampleDisclosure(c.sentColumns()) }
 
 func (c Config) lendsModel() bool { return c.LentFile != nil && !lentpredictions.Is(c.LentFile) }
 
@@ -100,6 +113,7 @@ func (c Config) PrivacyFacts() privacy.Facts {
 		Least: c.MinRows, Drop: c.Drop, Again: c.restartCommand, Version: c.Version, Unlisted: c.unlistedCategories(),
 	}
 	f.Withheld = c.withheldFeatures()
+	f.SentColumns = c.sentColumns()
 	f.InNotebook = c.Setup.Fixed != "" && c.Setup.Command != nil // a container's node has no "caucus set" at all
 
 	if c.File != "" && c.HiddenTest.Taken == nil && c.HiddenTest.Offered == nil { // a handed-out table's file name is just a hash
@@ -148,7 +162,7 @@ func (n *Node) sheet(f privacy.Facts) api.Sheet {
 	f.Public = cmp.Or(n.public.URL(), f.Public)
 	labelled := n.addOns.labels()
 	f.Labelled = labelled.Given[n.Name()] - labelled.Withheld
-	f.ExtraColumns = n.addOns.extraColumns(v.Schema.Names)
+	f.SharedLabels = labelled.Shared
 	isListed := func(m *team.Member) bool { return v.Member(m.ID) != nil }
 	f.Members = slices.Concat(v.Members[1:], slices.DeleteFunc(slices.Clone(v.Away), isListed))
 	f.Members = slices.DeleteFunc(f.Members, func(m *team.Member) bool { return m.IsMailed() && !n.team.Cluster.IsKnownMember(m.ID) })

@@ -206,21 +206,6 @@ func TestOnlyMostlyMissingFeatureCapsMembersWeight(t *testing.T) {
 	})
 }
 
-func TestExtraColumnsOfLabelledRowsAreNamed(t *testing.T) {
-	simulation.Run(t, func(t *simulation.T) {
-		ana := run(t, t.TempDir(), clinic(t, "ana", 40))
-		const csv = "name,age,sugar,phone,state\nKim,50,8,123,1\nKim,50,8,123,1\n"
-		const want = "that your model does not use: name, phone."
-		saved, err := clientOf(ana).AddTable(t.Context(), api.TestTable{CSV: csv})
-		if err != nil || !strings.Contains(saved.Leaves, want) {
-			t.Errorf("labelling says %q, %v", saved.Leaves, err)
-		}
-		if sheet, err := clientOf(ana).Privacy(t.Context()); err != nil || !strings.Contains(fmt.Sprint(sheet), want) {
-			t.Errorf("the privacy report is %v, %v", sheet, err)
-		}
-	})
-}
-
 func isOf(kind *note.Kind) func(api.EvaluationFinding) bool {
 	return func(f api.EvaluationFinding) bool { return f.Code == kind.Code }
 }

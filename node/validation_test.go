@@ -43,6 +43,13 @@ func teach(t testing.TB, n *running, csv string) {
 	}
 }
 
+func shareLabels(t testing.TB, n *running) {
+	t.Helper()
+	if _, err := clientOf(n).ShareLabels(t.Context(), ""); err != nil {
+		t.Fatal(err)
+	}
+}
+
 func reply(t testing.TB, n *running, query string) (c api.Consensus) {
 	t.Helper()
 	if err := json.Unmarshal([]byte(get(n, "/consensus?wait=all&timeout=1m&"+query)), &c); err != nil {
@@ -107,7 +114,9 @@ func TestRemovedMembersLabelsAreNoLongerUsed(t *testing.T) {
 func testRemovedMembersLabelsAreNoLongerUsed(t *simulation.T) {
 	root := t.TempDir()
 	bo := start(t, root, "bo", passengers(0, "Age"))
-	teach(t, start(t, root, "ana", passengers(1, "Age"), bo), "Age,Survived\n1,yes\n2,yes\n")
+	ana := start(t, root, "ana", passengers(1, "Age"), bo)
+	teach(t, ana, "Age,Survived\n1,yes\n2,yes\n")
+	shareLabels(t, ana)
 	labelled := func() string {
 		weights, _ := clientOf(bo).Weights(t.Context())
 		return fmt.Sprint(weights.Labels)

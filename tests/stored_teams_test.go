@@ -164,14 +164,15 @@ func TestStoredExportsVoteAsTheyDid(t *testing.T) {
 func TestStoredSampleAndReportsOfSentRows(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		sam := newOwner(t, "sam", "0.11.0/hives.csv").restore("0.11.0/state/nodes/sam")
-		sample := stored[any](sam.folder("sam") + "/sample.json")
+		sample := stored[map[string]any](sam.folder("sam") + "/sample.json")
 		tom := stored[[]api.Gain](testdata("0.11.0/sam.json"))[1]
 		for range 2 {
 			sam.has(sam.serve().text("GET /settings"), `"send-rows":true`)
 			await(sam, "/evaluate", func(e api.Evaluation) bool { return slices.Contains(e.Gains, tom) })
 		}
-		if !contains(stored[any](sam.folder("sam")+"/sample.json"), sample) {
-			t.Error("a new sample is drawn, so further rows could leave")
+		lists := stored[struct{ Lists map[string]map[string]any }](sam.folder(".sent-rows") + "/lists.json").Lists
+		if got := lists["queen"]; got["drawn"] != sample["drawn"] || !contains(got["keys"], sample["keys"]) {
+			t.Errorf("the list has %v rows, and not those of the sample", got["drawn"])
 		}
 	})
 }

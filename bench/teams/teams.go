@@ -7,6 +7,7 @@ import (
 	"log"
 	"log/slog"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -46,6 +47,7 @@ func (s Setup) Start(tables []Rows) (nodes []Node, stop func()) {
 	for i, rows := range tables {
 		c := s.config(i, rows)
 		c.Machine = m
+		c.StateRoot = filepath.Join(root, c.Name) // each is another user, with its own budget of sent rows
 		if i > 0 {
 			link, err := identity.ParseLink(nodes[0].node.JoinLink())
 			Check(err)

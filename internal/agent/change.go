@@ -89,7 +89,14 @@ func (h *runner) change(ctx context.Context, c change) error {
 	if !c.IsConfirmed {
 		h.asked = ""
 	}
+	if err := h.renewBudget(c); err != nil {
+		return err
+	}
 	next, err := h.prepare(ctx, c)
+	if question, ok := errors.AsType[budgetQuestion](err); ok {
+		h.offered = &question.budget
+		return api.NewProblem(http.StatusConflict, question.Error())
+	}
 	if question, ok := errors.AsType[*hiddentest.ConfirmationError](err); ok {
 		h.asked = question.Code
 		return api.NewProblem(http.StatusConflict, question.Text+" Do you want that?")

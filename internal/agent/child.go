@@ -278,7 +278,7 @@ func (n *notebook) announce(ctx context.Context) error {
 		started.InCopy = p.config.LentFileDisclosure()
 	}
 	if p.config.SendsRows {
-		started.InSample = privacy.SampleDisclosure
+		started.InSample = p.config.SampleDisclosure()
 	}
 	return json.NewEncoder(terminal.Data(os.Stdout)).Encode(started)
 }

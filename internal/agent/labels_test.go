@@ -75,7 +75,7 @@ func TestRowsLabelledWithHereFlagAreSentOnlyWithConsent(t *testing.T) {
 		ana.wantSent("planted", false)
 		ana.want(200, `"labels":2`, "GET /weights", "")
 		ana.has(ana.send("GET /privacy", ""), `labelled rows \(now 1\)`, `locally \(now 1\).*label --share`)
-		bo.eventually("GET /labels", `"used":1,"given":{"ana":1}`)
+		bo.want(200, `"used":0,"given":{}`, "GET /labels", "")
 
 		ana.want(200, "", "POST /labels/share", "")
 		ana.wantSent("planted", true)
@@ -84,6 +84,90 @@ func TestRowsLabelledWithHereFlagAreSentOnlyWithConsent(t *testing.T) {
 		if got := replyOf[api.Labels](ana.serve(), "POST /labels/undo", ""); got.Used != 1 || got.Withheld != 0 {
 			t.Errorf("the consent should outlast a restart and an undo: %+v", got)
 		}
+	})
+}
+
+func TestTargetsLeaveOnlyForTheRowsThatWereShared(t *testing.T) {
+	const file = `{"csv":"colour,size,notes,ripe\ncrimson,8,planted,%s\namber,7,planted,yes\n"}`
+	simulation.Run(t, func(t *simulation.T) {
+		ana, bo := fruitTeam(t)
+		wantShared := func(rows int) {
+			t.Helper()
+			time.Sleep(time.Minute) // simulated
+			if got := replyOf[api.Labels](bo, "GET /labels", ""); got.Used != rows || got.Given["ana"] != rows {
+				t.Fatalf("bo has %+v, want %d rows", got, rows)
+			}
+		}
+		ana.want(200, "but no target", "POST /labels/table", fmt.Sprintf(file, "yes"))
+		ana.wantSent("crimson", true)
+		ana.wantSent(`"label"`, false)
+		wantShared(0)
+
+		outdated := replyOf[api.LabelConsent](ana, "GET /labels/share", "")
+		ana.has(outdated.Question, `fetch 2 rows .* now: colour, size\.`)
+		ana.labelFruit("teal")
+		ana.want(409, "have changed", "POST /labels/share?version="+outdated.Version, "")
+		wantShared(0)
+		ana.want(200, `"shared":3`, "POST /labels/share?version="+replyOf[api.LabelConsent](ana, "GET /labels/share", "").Version, "")
+		wantShared(3)
+		ana.has(ana.send("GET /privacy", ""), "You have shared the targets of 3")
+		ana.wantSent(`"label"`, true)
+
+		ana.labelFruit("violet")
+		wantShared(3)
+		ana.want(200, `"shared":2,"shareable":2`, "POST /labels/table", fmt.Sprintf(file, "no")) // only crimson changes
+		wantShared(2)
+		ana.wantSent(`"label":"no"`, false)
+		ana.wantSent("planted", false)
+		ana.Stop()
+		ana.serve()
+		wantShared(2)
+	})
+}
+
+func TestANodeThatHasRunAHiddenTestSharesNoTarget(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana, bo := fruitTeam(t)
+		test := ana.write("test.csv", append([]string{"colour,size,ripe"}, slices.Repeat([]string{"red,9,yes", "green,3,no"}, 15)...))
+		ana.Stop()
+		ana.serve("--test", test, "--yes", "all").labelFruit("crimson")
+		ana.want(200, `"question":""`, "GET /labels/share", "")
+		ana.want(200, "but no target", "POST /labels/share", "")
+		ana.wantSent("crimson", true)
+		bo.want(200, `"used":0,"given":{}`, "GET /labels", "")
+	})
+}
+
+func TestOnlyALabelForTheSamePredictionReplacesOne(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana, _ := fruitTeam(t)
+		wantRows := func(rows int, request, body string) {
+			t.Helper()
+			ana.want(200, fmt.Sprintf(`"given":{"ana":%d}`, rows), request, body)
+		}
+		var click string
+		for i := range 30 {
+			round := replyOf[api.Consensus](ana, "GET /consensus?colour=red&size=9", "").Round
+			click = fmt.Sprintf(`[{"round":%q,"label":"yes"}]`, round)
+			wantRows(i+1, "POST /labels", click)
+		}
+		wantRows(30, "POST /labels", click)
+		wantRows(29, "POST /labels/undo", "") // the repeated click has kept the undo point
+
+		wantRows(30, "POST /labels", click)
+		wantRows(30, "POST /labels", strings.Replace(click, "yes", "no", 1))
+		ana.eventually("GET /weights", `"labels":30,.*"correct":29`)
+		wantRows(30, "POST /labels/undo", "")
+		ana.eventually("GET /weights", `"labels":30,.*"correct":30`)
+
+		wantRows(31, "POST /labels", "["+fruitRow("red")+"]")
+		wantRows(32, "POST /labels", "["+fruitRow("red")+"]")
+		for range 2 {
+			wantRows(33, "POST /labels/table", `{"csv":"colour,size,ripe\nred,8,yes\n"}`)
+		}
+		ana.Stop()
+		ana.serve()
+		wantRows(32, "POST /labels/undo", "")
 	})
 }
 

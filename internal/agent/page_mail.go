@@ -41,10 +41,11 @@ func (h *runner) mailedPaths(names []string) (_ []string, err error) {
 // switchTexts returns the web UI's explanation of each entry in switches. With --answers, "lend" gets another text,
 // since teammates then get the model's predictions and not the model.
 func (p *plan) switchTexts() map[string]string {
-	if p.Settings.Answers == "" {
-		return switches
-	}
 	texts := maps.Clone(switches)
+	texts["send-rows"] = p.config.SampleDisclosure()
+	if p.Settings.Answers == "" {
+		return texts
+	}
 	texts["lend"] = fmt.Sprintf("Each teammate gets your model's predictions for the rows of %s, but not the model, and may keep them. "+
 		"Whoever guesses a row can confirm it, and read its prediction.", filepath.Base(p.Settings.Answers))
 	if p.Settings.ID != "" {

@@ -19,6 +19,7 @@ import (
 	"caucus/node/addon/uploads"
 	"caucus/node/api"
 	"caucus/node/event"
+	"caucus/node/scoring/sample"
 	"caucus/node/server"
 )
 
@@ -35,8 +36,9 @@ type runner struct {
 
 	plan    *plan // the plan of the running node
 	node    *node.Node
-	notices *event.Reader // from the start of the node, for its screen
-	asked   string        // the hidden-test change that the web UI last asked the user to confirm (a hiddentest.ConfirmationError.Code)
+	notices *event.Reader  // from the start of the node, for its screen
+	asked   string         // the hidden-test change that the web UI last asked the user to confirm (a hiddentest.ConfirmationError.Code)
+	offered *sample.Budget // the budget that the user was last asked to renew
 
 	changing sync.Mutex
 	changes  chan change

@@ -10,12 +10,37 @@ import (
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/ml/train"
+	"caucus/node/scoring/sample"
 )
 
+// A budgetQuestion asks whether further rows may leave. Only a change of a running node can answer it.
+type budgetQuestion struct {
+	budget     sample.Budget
+	spent      sample.SpentError
+	disclosure string
+}
+
+func (q budgetQuestion) Error() string {
+	return fmt.Sprintf("This needs a new budget: %v. %s Allow up to 1,000 more rows?", q.spent, q.disclosure)
+}
+
+// renewBudget opens a new budget if a change confirms the budgetQuestion of the one before.
+func (h *runner) renewBudget(c change) error {
+	offered := h.offered
+	h.offered = nil
+	turnsOn := c.To.SendRows != nil && *c.To.SendRows
+	if offered == nil || !c.IsConfirmed || !turnsOn {
+		return nil
+	}
+	return offered.Renew()
+}
+
 // applySendRows sets d.SendsRows if --send-rows applies. If the node cannot send, stating the setting is an error, and a
-// saved one gets a note.
+// saved one gets a note. A spent budget stops no start, and is a budgetQuestion for a change that states the setting.
 func (h *Host) applySendRows(ctx context.Context, d *draft, wanted spec) error {
 	d.SendsRows = false
+	ids := append(d.parent.idFeatureNames(d.Model.Card()), wanted.ID, wanted.Person)
+	d.Withheld = slices.Concat(wanted.Ignore, ids) // the web UI names the other columns before the setting is on
 	if !wanted.SendRows {
 		return nil
 	}
@@ -24,25 +49,50 @@ func (h *Host) applySendRows(ctx context.Context, d *draft, wanted spec) error {
 		return nil
 	}
 	err := d.checkSendRows(ctx, wanted)
+	var copies []string
+	if err == nil {
+		copies = d.copiesOfTarget()
+		d.Withheld = append(d.Withheld, copies...)
+		err = d.checkBudget(wanted)
+	}
+	spent, isSpent := errors.AsType[sample.SpentError](err)
 	switch {
 	case err == nil:
 		d.SendsRows = true
-		ids := append(d.parent.idFeatureNames(d.Model.Card()), wanted.ID, wanted.Person)
-		d.Withheld = slices.Concat(wanted.Ignore, ids)
-		// In about one of twenty public tables cut to 30 rows, an ordinary feature separates the classes; with 100 rows, in
-		// none. A built-in model is trained on that feature anyway, but a notebook may have made its target from it.
-		const enoughRows = 100
-		withRanges := d.parent.rows != nil || d.Table.Len() >= enoughRows
-		if copies := d.Table.CopiesOfTarget(withRanges); copies != nil {
-			d.Withheld = append(d.Withheld, copies...)
+		if copies != nil {
 			h.note(d, "the rows that you send lack the columns that give away the target: "+phrase.Names(copies))
 		}
+	case isSpent && wanted.given.Source(settings.SendRows) == settings.FromSet:
+		return budgetQuestion{d.budget(), spent, d.SampleDisclosure()}
+	case isSpent:
+		h.note(d, fmt.Sprintf("no rows are sent: %v. To allow more, turn the setting on again while the node runs", err))
 	case wanted.given.Has(settings.SendRows):
 		return terminal.UsageError("your rows cannot be sent: %w (--send-rows)", err)
 	default:
 		h.note(d, fmt.Sprintf("no rows are sent: %v", err))
 	}
 	return nil
+}
+
+// copiesOfTarget returns the features from which the target can be read.
+func (d *draft) copiesOfTarget() []string {
+	// In about one of twenty public tables cut to 30 rows, an ordinary feature separates the classes; with 100 rows, in
+	// none. A built-in model is trained on that feature anyway, but a notebook may have made its target from it.
+	const enoughRows = 100
+	withRanges := d.parent.rows != nil || d.Table.Len() >= enoughRows
+	return d.Table.CopiesOfTarget(withRanges)
+}
+
+// checkBudget returns why the user's list of sent rows allows no sample of d's table.
+func (d *draft) checkBudget(wanted spec) error {
+	if wanted.isPreview || d.Folder == nil { // a report shows the most that could leave
+		return nil
+	}
+	return d.budget().Check(sample.KeysOf(d.Table))
+}
+
+func (d *draft) budget() sample.Budget {
+	return sample.Budget{Folder: d.Folder, Target: d.Table.Target}
 }
 
 // checkSendRows returns why d's training rows cannot, or must not, be used to score teammates.

@@ -122,7 +122,7 @@ func (h *Host) showWhatLeaves(config node.Config) {
 		h.Terminal.Show(note.Hint("while your node is offline, it votes only if you lend its model").WithFix(advice.Lend))
 	}
 	if config.SendsRows {
-		h.Terminal.Say("Note: %s %s", privacy.SampleDisclosure, advice.StopSending)
+		h.Terminal.Say("Note: %s %s", config.SampleDisclosure(), advice.StopSending)
 	}
 	var names []string
 	for _, member := range config.Mailed {

@@ -44,7 +44,8 @@ func labelCommand(a *asker) *cobra.Command {
 		Use:     "label [FILE.csv | VALUES...]",
 		Aliases: []string{"feedback"},
 		Short:   "Add labelled rows, to fit the voting weights",
-		Long: `Add labelled rows, on which the node fits the voting weights. The rows are sent to the members.
+		Long: `Add labelled rows, on which the node fits the voting weights. Members get their features, and the targets
+only after --share.
 For a row that it was trained on, a model gives its out-of-fold prediction. If it has none, such a row can lower its
 weight, but never raise it.`,
 		Example: `  caucus label labelled.csv
@@ -82,7 +83,7 @@ weight, but never raise it.`,
 	cmd.Flags().StringVar(&answer, "answer", "", "True `LABEL` or target value of the row that you type")
 	cmd.Flags().BoolVar(&undo, "undo", false, "Undo the last addition of labelled rows")
 	cmd.Flags().BoolVar(&all, "clear", false, "Delete all labelled rows, after a confirmation")
-	cmd.Flags().BoolVar(&share, "share", false, "Send members the rows that you labelled under --here")
+	cmd.Flags().BoolVar(&share, "share", false, "Let members fetch the rows labelled so far, with their targets, after a confirmation")
 	return cmd
 }
 
@@ -131,7 +132,7 @@ func addLabels(cmd *cobra.Command, a *asker, add func(context.Context, *api.Clie
 	})
 }
 
-// showSaved says how many labelled rows the node at url has, and who can read them.
+// showSaved says how many labelled rows the node at url has, and what members get of them.
 func showSaved(l api.Labels, url string) {
 	kept := cmp.Or(l.Given[l.Node], l.Used)
 	fmt.Printf("Saved. %s now has %s.", clean(cmp.Or(l.Node, "The node")), describe.CountLabelled(kept))
@@ -140,7 +141,7 @@ func showSaved(l api.Labels, url string) {
 	}
 	fmt.Println()
 	if !l.Here {
-		leaves := cmp.Or(l.Leaves, "Members can read these rows.")
+		leaves := l.Leaves
 		if l.Withheld > 0 {
 			leaves += fmt.Sprintf(" That excludes %d withheld ones.", l.Withheld)
 		}
@@ -152,12 +153,20 @@ func showSaved(l api.Labels, url string) {
 	}
 }
 
-// shareLabels gives the user's consent to send the rows that were labelled under --here.
+// shareLabels asks for the user's consent to share the rows that are labelled now.
 func shareLabels(cmd *cobra.Command, a *asker) error {
 	return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Labels, error) {
-		return c.ShareLabels(ctx)
+		consent, err := c.LabelConsent(ctx)
+		if err != nil {
+			return api.Labels{}, err
+		}
+		defer exitOnInterrupt(cmd.Context())()
+		if consent.Question != "" && !agrees(bufio.NewReader(os.Stdin), clean(consent.Question)) {
+			return api.Labels{}, errors.New("nothing was shared")
+		}
+		return c.ShareLabels(ctx, consent.Version)
 	}, func(l api.Labels) {
-		fmt.Printf("%s now shares its %s. %s\n", clean(l.Node), describe.CountLabelled(l.Given[l.Node]), clean(l.Leaves))
+		fmt.Printf("%s has %s. %s\n", clean(l.Node), describe.CountLabelled(l.Given[l.Node]), clean(l.Leaves))
 	})
 }
 

@@ -8,6 +8,7 @@ import (
 	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/node/addon/labels"
+	"caucus/node/scoring"
 )
 
 func TestRenamedRowThatIsLabelledAgainCountsOnce(t *testing.T) {
@@ -34,8 +35,8 @@ func TestRenamedRowThatIsLabelledAgainCountsOnce(t *testing.T) {
 			}
 			label(start(labels.Config{Drop: second.Drop}), "5.1", "3.5", "old")
 			label(start(second), "column1", "column2", "new")
-			got := start(labels.Config{Drop: second.Drop, FormerNames: names}).Rows()
-			got = slices.DeleteFunc(got, func(r labels.Row) bool { return r.Features["column1"].IsUnknown() })
+			got, _ := start(labels.Config{Drop: second.Drop, FormerNames: names}).TrainingRows()
+			got = slices.DeleteFunc(got, func(r scoring.LabelledRow) bool { return r.Features["column1"].IsUnknown() })
 			if len(got) != 1 || got[0].Label != "new" {
 				t.Errorf("got %v", got)
 			}

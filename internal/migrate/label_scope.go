@@ -38,8 +38,8 @@ func (f *folder) mayLackScope() bool {
 	for _, file := range labelFiles {
 		text, _ := f.ReadFile(file) // package labels reports the error
 		for line := range bytes.Lines(text) {
-			line = bytes.TrimSpace(line)
-			if !bytes.HasSuffix(line, []byte(`"scope":"team"}`)) && !bytes.HasSuffix(line, []byte(`"scope":"local"}`)) {
+			endsWith := func(scope string) bool { return bytes.HasSuffix(bytes.TrimSpace(line), []byte(`"scope":"`+scope+`"}`)) }
+			if !endsWith("team") && !endsWith("scoring") && !endsWith("local") {
 				return true
 			}
 		}

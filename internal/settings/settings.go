@@ -67,7 +67,7 @@ type Settings struct {
 	Nearby      bool     `flag:"nearby" default:"true" description:"Discover teammates on the local network by mDNS, and be discoverable"`
 	Here        bool     `flag:"here" in:"set,export" traits:"backup,restriction" description:"Predict locally, with your model and lent models; never send inputs or labelled rows to peers"`
 	MembersOnly bool     `flag:"members-only" in:"set,export" traits:"backup,restriction" description:"Refuse predictions to clients without a password, here and on teammates' nodes"`
-	LabelsFrom  []string `flag:"labels-from" in:"set" traits:"weighting" description:"Also learn vote weights from the labelled rows of these members: <NAMES>, or \"members\" for all"`
+	LabelsFrom  []string `flag:"labels-from" in:"set" traits:"weighting" description:"Also learn vote weights from the labelled rows that these members share: <NAMES>, or \"members\" for all"`
 	Weights     []string `flag:"weights" in:"set,up" traits:"weighting" description:"Fix the vote weights as <NAME=WEIGHT> pairs, such as knn=2,svm=1; unnamed members get 1, 0 excludes one, and --weights= learns them again"`
 	Trust       []string `flag:"trust" in:"set,up" traits:"weighting" description:"Take the out-of-fold predictions of these members at face value, and never mute them for disagreeing with the team: <NAMES>, or \"members\" for all"`
 	AllowOrigin []string `flag:"allow-origin" in:"up" description:"Allow cross-origin (CORS) requests from <ORIGINS>, such as https://ana.github.io; * allows all"`

@@ -183,9 +183,14 @@ func (c *Client) UndoLabels(ctx context.Context) (Labels, error) {
 	return call[Labels](ctx, c, http.MethodPost, "/labels/undo", nil)
 }
 
-// ShareLabels lets the node send the rows that were labelled under --here.
-func (c *Client) ShareLabels(ctx context.Context) (Labels, error) {
-	return call[Labels](ctx, c, http.MethodPost, "/labels/share", nil)
+// LabelConsent returns what to ask the user before ShareLabels.
+func (c *Client) LabelConsent(ctx context.Context) (LabelConsent, error) {
+	return call[LabelConsent](ctx, c, http.MethodGet, "/labels/share", nil)
+}
+
+// ShareLabels lets members fetch the node's labelled rows. version is that of a LabelConsent, or "" for any.
+func (c *Client) ShareLabels(ctx context.Context, version string) (Labels, error) {
+	return call[Labels](ctx, c, http.MethodPost, "/labels/share?version="+url.QueryEscape(version), nil)
 }
 
 // ClearLabels deletes all labelled rows of the node.

@@ -16,13 +16,22 @@ type Labels struct {
 	Node  string         `json:"node" description:"name of this node"`
 	From  string         `json:"from" description:"whose labelled rows this node uses to learn weights: me, members (all), or a list of names"`
 	Used  int            `json:"used" description:"number of labelled rows that it uses"`
-	Given map[string]int `json:"given" description:"number of labelled rows, by member name"`
+	Given map[string]int `json:"given" description:"number of labelled rows, by member name; for a teammate, those that it shares"`
 	Note  string         `json:"note,omitempty" description:"a hint, such as how to use a teammate's labelled rows"`
 	Here  bool           `json:"here,omitempty" description:"this node's labelled rows and images stay on its machine"`
 
 	Leaves string `json:"leaves,omitempty" description:"what teammates get of these rows, if here is false"`
 
 	Withheld int `json:"withheld,omitempty" description:"number of rows that were labelled while here was true, and stay on this machine until POST /labels/share; 0 while here is true"`
+
+	Shared    int `json:"shared,omitempty" description:"number of this node's rows that members can fetch with their targets"`
+	Shareable int `json:"shareable,omitempty" description:"number of rows of which POST /labels/share would let more leave"`
+}
+
+// LabelConsent is the reply of GET /labels/share.
+type LabelConsent struct {
+	Question string `json:"question" description:"what would leave, as a question; empty if there is nothing to share"`
+	Version  string `json:"version" description:"identifies the rows that the question is about"`
 }
 
 // Weights is the reply of GET /weights: the members' vote weights, as learned from labelled rows.

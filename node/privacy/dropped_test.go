@@ -37,6 +37,7 @@ func TestLabelledRowsStayDistinctAfterColumnDrop(t *testing.T) {
 			yesterday := start(t, config)
 			_, err := yesterday.owner.AddTable(t.Context(), people())
 			check(t, err)
+			has(t, yesterday.asOwner("POST /labels/share"), "200")
 			check(t, yesterday.Close())
 
 			config.Drop = []string{"name", "pulse"}
@@ -48,9 +49,10 @@ func TestLabelledRowsStayDistinctAfterColumnDrop(t *testing.T) {
 			}
 
 			// A second label for the same person is a correction. A label for another person adds a row.
-			const again, other = `"name": "Zebulon 0", "weight": 50`, `"name": "Quillfeather", "weight": 50`
-			has(t, ana.asOwner(`POST /labels [{"label": "ill", "features": {`+again+`}}]`), `"ana":500`, `"used":500`)
-			has(t, ana.asOwner(`POST /labels [{"label": "ill", "features": {`+other+`}}]`), `"ana":501`, `"used":501`)
+			const file = `POST /labels/table {"csv": "name,weight,diagnosis\n%s,50,ill\n"}`
+			has(t, ana.asOwner(fmt.Sprintf(file, "Zebulon 0")), `"ana":500`, `"used":500`)
+			has(t, ana.asOwner(fmt.Sprintf(file, "Quillfeather")), `"ana":501`, `"used":501`)
+			has(t, ana.asOwner("POST /labels/share"), `"shared":501`)
 			check(t, bo.Close())
 			lacks(t, newWitness(t, ana).askAll(), `Zebulon|Quillfeather|"id[0-9a-f]{24}`)
 		})
@@ -86,6 +88,7 @@ func allThatIsTold(t *simulation.T, csv string, token identity.Token) string {
 	ana := start(t, c)
 	_, err = ana.owner.AddTable(t.Context(), api.TestTable{CSV: strings.Join(strings.SplitAfter(csv, "\n")[:1200], "")})
 	check(t, err)
+	has(t, ana.asOwner("POST /labels/share"), "200")
 	eventually(t, "Evaluated on", func() any { return ana.asOwner("GET /evaluate") }) // /evaluate waits for the folds
 	all := ana.stranger("GET /card") + ana.stranger("GET /predict?weight=70") + ana.stranger("GET /openapi.json")
 

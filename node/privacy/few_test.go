@@ -59,6 +59,7 @@ func testLabelledRowsGoWithoutDroppedColumns(t *simulation.T) {
 	config.Drop = []string{"full_name"}
 	ana := start(t, config)
 	has(t, ana.asOwner(`POST /labels/table {"csv": "Full name,weight,diagnosis\nQuillfeather,99,ill\n"}`), "200")
+	has(t, ana.asOwner("POST /labels/share"), "200")
 	member := newWitness(t, ana).askAll()
 	has(t, member, `{"weight":61}`, `{"weight":99}`)
 	lacks(t, member, secrets)

@@ -40,8 +40,9 @@ type Facts struct {
 	Least         int      // minimum size of a cluster of training rows whose mean is shared (--groups)
 	Drop          []string // columns excluded with --drop
 	Withheld      []string // features that --send-rows leaves blank
+	SentColumns   []string // and those that it sends
 	Labelled      int      // number of labelled rows
-	ExtraColumns  []string // those of their columns that are not features
+	SharedLabels  int      // how many of them members can fetch with their targets
 	HandedOut     int      // number of rows handed out to members
 	HandedColumns []string
 	Tested        int     // number of rows in the hidden test

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"caucus/internal/plain"
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
@@ -94,9 +95,20 @@ func RareLabels(t *dataset.Dataset, minRows int) string {
 	return fmt.Sprintf("Others see all class names, including those with fewer than %d rows: %s", minRows, strings.Join(rare, ", "))
 }
 
-// SampleDisclosure tells the user what follows from --send-rows.
-const SampleDisclosure = "Present and later members see the features of up to 1,000 of your rows, and your scores " +
-	"alone and together. No target is sent, but they can often infer it by asking your model."
+// SampleDisclosure tells the user what follows from --send-rows. columns are those that leave, if they are known.
+func SampleDisclosure(columns []string) string {
+	const maxNamed = 50
+	text := "Present and later members see the features of up to 1,000 of your rows, and your scores " +
+		"alone and together. No target is sent, but they can often infer it by asking your model."
+	if len(columns) == 0 {
+		return text
+	}
+	names := plain.Line(strings.Join(columns[:min(len(columns), maxNamed)], ", "))
+	if len(columns) > maxNamed {
+		names += fmt.Sprintf(", and %d more in the privacy report", len(columns)-maxNamed)
+	}
+	return text + " These columns leave: " + names + "."
+}
 
 // LentModelDisclosure tells the user what a copy of their model reveals to teammates, beyond the published model card.
 func LentModelDisclosure(whole ml.Card, unlisted []string, minRows int) string {

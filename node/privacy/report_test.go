@@ -37,7 +37,8 @@ func TestPrivacyReportAdviceMatchesNodeSettings(t *testing.T) {
 	}{
 		{"large groups have a cost to stop", grouped(10), "as few as 5 rows, instead of 10", true},
 		{"default groups have none", grouped(5), "has a cost", false},
-		{"labelled rows are passed on", privacy.Facts{}, "--labels-from", true},
+		{"shared labelled rows are passed on", privacy.Facts{Labelled: 3, SharedLabels: 2}, "--labels-from", true},
+		{"unshared ones keep their labels", privacy.Facts{Labelled: 3}, "Their labels stay here", true},
 		{"local ones are not", privacy.Facts{Switches: privacy.Switches{Here: true}}, "--labels-from", false},
 		{"a table can train another model", privacy.Facts{Server: true, HasTable: true}, "model=auto", true},
 		{"a server alone cannot", privacy.Facts{Server: true}, "model=auto", false},

@@ -87,6 +87,7 @@ func testUndoneAndClearedLabelsLeaveTeammates(t *simulation.T) {
 	} {
 		has(t, ana.stranger(step.request)[:3], "401")
 		has(t, ana.asOwner(step.request)[:3], "200")
+		has(t, ana.asOwner("POST /labels/share")[:3], "200")
 		eventually(t, step.learns, func() any { return bo.asOwner("GET /weights") })
 	}
 	has(t, ana.asOwner("POST /labels/undo"), "409", "nothing to undo")

@@ -64,7 +64,8 @@ type Evaluator struct {
 	rechecks     rechecks
 	last         atomic.Pointer[validation.Result]
 
-	sample        []int                 // see chooseSample
+	sample        []int                 // see sampleFor
+	sampleErr     error                 // why there is no sample
 	heldOutSample map[int]ml.Prediction // cache of holdOut, by table row
 
 	waiting   atomic.Int32 // number of callers that wait for the validation; see SkipDebounce

@@ -41,18 +41,17 @@ func (e *Evaluator) gatherEvidence(ctx context.Context, v *team.View) (ev valida
 	e.mu.Lock()
 	ev.View, ev.FileResults, ev.FileSwaps = v, maps.Clone(e.results.Tests), maps.Clone(e.results.Swaps)
 	e.mu.Unlock()
-	ev.Remedy = e.remedy(v)
 	ev.SendsRows = e.Sending.IsOn
 	ev.HasCells = map[identity.ID]bool{}
 	for _, m := range v.Voters {
 		ev.HasCells[m.ID] = m.Profile != nil && m.LeakCheck.Passed && e.HeldOut.HasCellsOf(m)
 	}
 	if e.Table != nil {
-		e.chooseSample()
 		ev.TableRows = e.Table.Len()
 		ev.TableColumns = e.tableRows(v, nil).Names
 		ev.Table, ev.Problem = e.onTable(ctx, v)
 	}
+	ev.Remedy = e.remedy(v)
 	e.onLabelled(ctx, &ev)
 	if e.Test != nil {
 		asked, answers, votes, units := e.Test.Evidence(v)
@@ -130,7 +129,7 @@ func (e *Evaluator) askLabelled(
 				indexes = append(indexes, k)
 			}
 		}
-		q := collect.Query{Name: name, Rows: all.Rows, Keys: table.Pick(all.Keys, indexes)}
+		q := collect.Query{Name: name, Rows: all.Rows, Keys: table.Pick(all.Keys, indexes), HidesOrder: true}
 		q.Values = table.Pick(all.Values, indexes)
 		q.VoteSources = func(m *team.Member) []*team.Member {
 			answerers, _ := collect.VoteSources(v, m, isLocal || e.Here)

@@ -35,32 +35,27 @@ func (e *Evaluator) remedy(v *team.View) *advice.Advice {
 	switch {
 	case !e.canSend(v):
 		return &advice.AskToLend
-	case !e.Sending.IsOn:
+	case !e.Sending.IsOn, e.sampleErr != nil:
 		return &advice.SendRows
 	}
 	return nil
 }
 
-// chooseSample sets e.sample once. A saved choice must follow each edit of the table, even while nothing is sent.
-func (e *Evaluator) chooseSample() {
-	isInUse := e.Sending.IsOn || sample.IsChosen(e.team.Folder)
-	if e.sample != nil || !isInUse {
-		return
-	}
-	var err error
-	e.sample, err = sample.Choose(e.team.Folder, sample.Keys{Cells: e.Table.Keys(), Features: e.Table.FeatureKeys()})
-	if err != nil {
-		e.team.Log.Warn("cannot save which rows teammates get, so none are sent yet", "error", err)
-	}
-}
-
-// sampleFor returns the table rows to send to the teammates in v, or nil if nobody needs them.
-func (e *Evaluator) sampleFor(v *team.View) []int {
+// sampleFor returns the table rows to send to the teammates in v, or nil if nobody needs them. They count against the
+// user's budget only from then on.
+func (e *Evaluator) sampleFor(ctx context.Context, v *team.View) []int {
 	isNeeded := slices.ContainsFunc(v.Voters, func(m *team.Member) bool { return validation.NeedsSample(v, m) })
-	if isNeeded && e.Sending.IsOn && e.canSend(v) && v.Self.HasFolds() {
-		return e.sample
+	maySend := e.Sending.IsOn && e.canSend(v) && v.Self.HasFolds()
+	if !isNeeded || !maySend || !e.Sending.Wait(ctx.Done()) {
+		return nil
 	}
-	return nil
+	if e.sample == nil {
+		budget := sample.Budget{Folder: e.team.Folder, Target: e.Table.Target}
+		if e.sample, e.sampleErr = budget.Take(sample.KeysOf(e.Table)); e.sampleErr != nil {
+			e.team.Log.Warn("no rows are sent", "error", e.sampleErr)
+		}
+	}
+	return e.sample
 }
 
 // askSample sends the sample to the teammates that need it, and adds their votes to those on the table rows inTable,
@@ -68,7 +63,7 @@ func (e *Evaluator) sampleFor(v *team.View) []int {
 func (e *Evaluator) askSample(
 	ctx context.Context, v *team.View, sample, inTable []int, votes [][]vote.Ballot,
 ) (isSampled map[int]bool, _ error) {
-	if sample == nil || !e.Sending.Wait(ctx.Done()) {
+	if sample == nil {
 		return nil, nil
 	}
 	votesOn := map[int][]vote.Ballot{}

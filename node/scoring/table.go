@@ -35,7 +35,7 @@ func (e *Evaluator) onTable(ctx context.Context, v *team.View) ([]validation.Row
 		inTable = e.HeldOut.SortByKey(baseline.Rows)
 	}
 	inTable = inTable[:min(len(inTable), maxTableRows)]
-	sample := e.sampleFor(v)
+	sample := e.sampleFor(ctx, v)
 	if sample != nil {
 		inTable = slices.Compact(e.HeldOut.SortByKey(slices.Concat(inTable, sample)))
 	}

@@ -13,6 +13,7 @@ from typing import Any
 
 from . import _columnar as columnar
 from ._advice import forget, in_python, notes_of
+from ._confirm import confirm
 from ._copies import save
 from ._labels import values_of
 from ._overrule import checked_threshold
@@ -174,6 +175,7 @@ class Node(contextlib.AbstractContextManager):
             `here`, `members_only`, `groups`, `drop`, `person`, `weights`, `trust`, `for_` and `labels_from` are
             saved for the next `share` with the same `name` argument.
             A new `name`, `send_rows` and `lend=False` last until then.
+            If `send_rows=True` needs a new budget of 1,000 rows, it asks first, and fails where it cannot ask.
             A list or dict replaces the earlier one, and an empty one clears it.
             A name in `drop` that is no feature gives a warning, or an error if it looks like a misspelled one.
 
@@ -187,7 +189,7 @@ class Node(contextlib.AbstractContextManager):
         if "values" not in before:
             raise RuntimeError(before["fixed"])
         if request:
-            now = json.loads(self._request("/settings?lasting=true", json.dumps(request).encode(), None, "", "PATCH"))
+            now = self._change(request)
         disclosure = now["switches"].get("send-rows")  # a note repeats it while rows are sent
         if request.get("send-rows"):
             print(disclosure)
@@ -197,6 +199,18 @@ class Node(contextlib.AbstractContextManager):
                 warnings.warn(note.text, stacklevel=2)
         self.name = now["settings"]["name"]
         return keywords_of(now["settings"])
+
+    def _change(self, request: dict[str, Any], is_confirmed: bool = False) -> dict[str, Any]:
+        """Send new settings, and pass the node's questions on to the user."""
+        path = "/settings?lasting=true" + "&confirm=true" * is_confirmed
+        try:
+            return json.loads(self._request(path, json.dumps(request).encode(), None, "", "PATCH"))
+        except RuntimeError as error:
+            if getattr(error.__context__, "code", None) != http.HTTPStatus.CONFLICT:
+                raise
+            question = str(error)
+        confirm(question)
+        return self._change(request, is_confirmed=True)
 
     def close(self):
         """Stop the node. Sharing under the same name again rejoins its team."""

@@ -114,6 +114,37 @@ def test_no_rows_are_sent_if_the_saved_persons_are_unknown(share: Share) -> None
         share(model, X, y, name="ana", held_out=None, send_rows=True)
 
 
+def test_a_shifted_large_table_sends_more_rows_only_after_a_yes(
+    share: Share, capsys: Output, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    random = numpy.random.default_rng(1)
+    X = pandas.DataFrame(random.normal(size=(110_000, 2)).round(6), columns=["a", "b"])
+    y = (3 * X.a + X.b + random.normal(size=len(X))).rename("outcome")
+    model = LinearRegression().fit(X, y)
+    bo = Recorder(share, "bo")
+
+    def received() -> int:
+        return len(bo.rows_of(X).drop_duplicates(["a", "b"]))
+
+    ana = share(model, X, y, name="ana", held_out=None, send_rows=True, join=bo.node.join_link)
+    assert "These columns leave: a, b." in capsys.readouterr().out
+    assert scored(ana) == {"ana", "bo"} and received() == 1000
+
+    with pytest.warns(UserWarning, match="no rows are sent: up to 1,000 rows have left"):
+        ana = share(model, X.iloc[1:], y.iloc[1:], name="ana", held_out=None, send_rows=True)
+    with pytest.raises(RuntimeError, match="1,000 rows have left(.|\n)*Nothing has changed"):
+        ana.set(send_rows=True)
+    monkeypatch.setattr("sys.stdin.isatty", lambda: True)
+    monkeypatch.setattr("builtins.input", lambda question: "no")
+    with pytest.raises(RuntimeError, match="nothing has changed"):
+        ana.set(send_rows=True)
+    assert scored(ana) == {"ana"} and received() == 1000
+
+    monkeypatch.setattr("builtins.input", lambda question: "yes")
+    ana.set(send_rows=True)
+    assert scored(ana) == {"ana", "bo"} and received() == 2000
+
+
 def test_a_name_in_the_gains_stays_text() -> None:
     name = "<b>\x1b[2J"
     gains = [["MEMBER", ""], [name, "better"]]

@@ -40,16 +40,24 @@ func (n *node) learnsFrom() int {
 	return labels.Used
 }
 
-// labelledRows returns rows with 600 columns each.
-func labelledRows(from, to int) (rows []api.Labelled) {
+// shareLargeRows labels and shares rows of 16,600 bytes each. Only a fetch carries their long original text.
+func (n *node) shareLargeRows(from, to int) {
+	var rows []api.Labelled
 	for i := from; i < to; i++ {
-		row := api.Features{ByName: map[string]ml.Value{}}
-		for column := range 600 {
-			row.ByName[fmt.Sprint("sensor", column)] = ml.Number(float64(i*column) / 7)
-		}
-		rows = append(rows, api.Labelled{Features: &row, Label: "setosa"})
+		length := fmt.Sprintf("5.%03d1", i)
+		original := ml.Text("+" + length + strings.Repeat("0", 16_500))
+		rows = append(rows, api.Labelled{
+			Features:  &api.Features{ByName: map[string]ml.Value{"sepal_length": ml.Parse(length)}},
+			Originals: &api.Features{ByName: map[string]ml.Value{"sepal_length": original}},
+			Label:     "setosa",
+		})
 	}
-	return rows
+	if _, err := n.AddLabels(n.t.Context(), rows); err != nil {
+		n.t.Fatal(err)
+	}
+	if _, err := n.ShareLabels(n.t.Context(), ""); err != nil {
+		n.t.Fatal(err)
+	}
 }
 
 // On a slow line, a member fetches many labelled rows. Votes do not wait for them. When the line breaks,
@@ -62,9 +70,7 @@ func TestLabelledRowsTransferResumesAndDoesNotBlockVotes(t *testing.T) {
 	answer(t, "ok 2/2", knn, svm)
 
 	const size = 300 * 16_600 // bytes
-	if _, err := knn.AddLabels(t.Context(), labelledRows(0, 300)); err != nil {
-		t.Fatal(err)
-	}
+	knn.shareLargeRows(0, 300)
 	var waits []time.Duration
 	waitFor(t, "half of the rows came", func() bool {
 		start := time.Now()
@@ -84,9 +90,7 @@ func TestLabelledRowsTransferResumesAndDoesNotBlockVotes(t *testing.T) {
 		t.Errorf("%d bytes came, and the rows have %d: some came twice", got, size)
 	}
 	before := svm.machine.received()
-	if _, err := knn.AddLabels(t.Context(), labelledRows(300, 310)); err != nil {
-		t.Fatal(err)
-	}
+	knn.shareLargeRows(300, 310)
 	waitFor(t, "the new rows came", func() bool { return svm.learnsFrom() == 310 })
 	if got := svm.machine.received() - before; got > size/10 {
 		t.Errorf("%d bytes came for 10 new rows", got)

@@ -52,6 +52,12 @@ func (n *node) label(first, count int) {
 	if _, err := n.AddLabels(n.t.Context(), rows); err != nil {
 		n.t.Fatal(err)
 	}
+	if n.program == previousProgram { // it shares them unasked
+		return
+	}
+	if _, err := n.ShareLabels(n.t.Context(), ""); err != nil {
+		n.t.Fatal(err)
+	}
 }
 
 func awaitLabels(t *testing.T, count int, nodes ...*node) {

@@ -1,12 +1,13 @@
 package labels
 
 import (
+	"fmt"
 	"maps"
+	"math/rand/v2"
 	"slices"
 
 	"caucus/ml"
 	"caucus/ml/rowmatch"
-	"caucus/node/input"
 )
 
 // apartColumn is an extra column that keeps rows with equal features apart, such as two that differed only in a column
@@ -14,13 +15,25 @@ import (
 // third.
 const apartColumn = "(which of equal rows)"
 
-// id identifies one of this node's rows by a keyed hash of its features before --drop. If the user labels the same row again,
-// it gets the same id, so the new label replaces the old one.
+// id identifies one of this node's rows. For a row of a table it is a keyed hash of its features before --drop, so if the
+// user labels the table again, the new labels replace the old ones. For others, see observation.
 func (s *Store) id(row Packed) string {
 	if row.apart != "" {
 		return row.apart
 	}
 	return rowmatch.SecretID(s.idKey, row.content, 1)
+}
+
+// observation gives a single row an id of its own, since two passengers may have equal features. Only the labels for one
+// prediction (round) share an id. An image needs none: its embedding tells it from others.
+func (s *Store) observation(row Packed, round string) Packed {
+	if row.isImage {
+		return row
+	}
+	if round == "" {
+		round = fmt.Sprint(rand.Uint64())
+	}
+	return row.withApart(ml.Text(rowmatch.SecretID(s.idKey, "round "+round, 1)))
 }
 
 // forSaving removes the --drop columns from newly labelled rows, and adds an id so that rows that differed only there stay
@@ -29,6 +42,10 @@ func (s *Store) forSaving(rows []Packed) []Packed {
 	kept, seen := without(rows, s.config.Drop), map[string]int{}
 	idOf := s.idFinder()
 	for i, row := range rows {
+		if row.apart != "" {
+			kept[i] = kept[i].withApart(ml.Text(row.apart))
+			continue
+		}
 		seen[row.content]++
 		if seen[row.content] > 1 || kept[i].key != row.key {
 			kept[i] = kept[i].withApart(ml.Text(idOf(row, seen[row.content])))
@@ -68,19 +85,4 @@ func without(rows []Packed, columns []string) []Packed {
 		rows[i] = row.Pack()
 	}
 	return rows
-}
-
-// ExtraColumns lists the columns of the shared rows that are not among a model's features. Its owner may not expect
-// them to leave.
-func (s *Store) ExtraColumns(features input.Names) []string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	names := map[string]bool{}
-	for _, row := range s.shared {
-		for name := range row.Features {
-			names[name] = true
-		}
-	}
-	delete(names, apartColumn)
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(names)), features.Has)
 }

@@ -1,8 +1,9 @@
 // Package labels stores rows whose true labels users have supplied: on this node, or on the members named in
 // --labels-from (its "teachers").
 //
-// Each node announces changes to its rows by gossip, as cluster.LabelsDigest. Nodes that use its rows then fetch them. Only
-// the owner of the rows saves them to disk. Rows labelled under --here stay local until Store.Share.
+// A row's target stays on its node until Store.Share, and so do the features of a row that was labelled under --here.
+// Each node announces changes to its shared rows by gossip, as cluster.LabelsDigest. Nodes that use its rows then fetch
+// them. Only the owner of the rows saves them to disk.
 package labels
 
 import (
@@ -17,6 +18,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
 	"caucus/internal/advice"
+	"caucus/node/input"
 	"caucus/node/server"
 	"caucus/node/team"
 )
@@ -34,8 +36,9 @@ type Store struct {
 
 	mu       sync.Mutex // guards the fields below
 	own      []Packed
-	sample   []Row // up to MaxRows of this node's rows, without the columns in s.config.Drop
-	shared   []Row // like sample, but drawn as if the local rows did not exist
+	sample   []Row         // up to MaxRows of this node's rows, without the columns in s.config.Drop
+	shared   []Row         // like sample, but only of the rows that members can fetch, and the columns of models
+	models   []input.Names // the features of the team's models
 	others   map[identity.ID]*owner
 	teachers *team.Named // the nodes that s.from stands for
 }
@@ -79,7 +82,8 @@ func Start(srv *server.Server, c Config) (*Store, error) {
 		return nil, err
 	}
 	s.canAsk = func(rows []Row) bool { return canAsk(t.CurrentView(), rows) }
-	if !c.Here && !c.KeepsTest && !t.CurrentView().Self.IsImageModel() {
+	s.SetModels(modelsIn(t.CurrentView()))
+	if !c.Here {
 		s.announce = t.Cluster.SetLabelsDigest
 	}
 	s.changed = func() { t.Update(func(f *team.Facts) { f.Labelled++ }) }
@@ -95,6 +99,7 @@ func Start(srv *server.Server, c Config) (*Store, error) {
 		},
 		func(ctx context.Context, m *team.Member) error { return s.fetch(ctx, t.Cluster, m) })
 	t.Watch(func(_ context.Context, v *team.View) {
+		s.SetModels(modelsIn(v))
 		s.Forget(func(id identity.ID) bool {
 			m := v.Member(id)
 			return !t.Cluster.IsKnownMember(id) || m != nil && m.OtherTask != ""
@@ -103,15 +108,11 @@ func Start(srv *server.Server, c Config) (*Store, error) {
 	return s, nil
 }
 
-// Rows returns the labelled rows that this node shares with members, or a sample if there are many. Images and local
-// rows are never shared, and a node that owns a hidden test shares nothing.
+// Rows returns the labelled rows that members can fetch, or a sample if there are many.
 func (s *Store) Rows() []Row {
-	if s.config.KeepsTest {
-		return []Row{}
-	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(s.shared), Row.isImage)
+	return slices.Clone(s.shared)
 }
 
 // Errors of Add and Undo. The store is unchanged after either.
@@ -120,25 +121,34 @@ var (
 	ErrNoUndo = fmt.Errorf("there is nothing to undo: only the last addition can be undone. %w", advice.DeleteLabels)
 )
 
-// Add saves labelled rows. If they don't all fit, it saves a sample of the new ones and returns how many it left out.
+// Add saves labelled rows, each in place of a stored one with its id. If they don't all fit, it saves a sample of the new
+// ones and returns how many it left out. Rows that are all stored already change nothing, not even the undo point.
 func (s *Store) Add(rows []Packed) (left int, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	rows = s.forSaving(rows)
-	for i := range rows {
-		rows[i].scope = scopeUnder(s.config.Here)
-	}
-	had := map[string]bool{}
+	stored := map[string]Packed{}
 	for _, row := range s.own {
-		had[s.id(row)] = true
+		stored[s.id(row)] = row
 	}
+	rows = distinct(s.forSaving(rows), s.id)
 	var again, fresh []Packed
-	for _, row := range distinct(rows, s.id) {
-		if had[s.id(row)] {
+	isRepeated := true
+	for i, row := range rows {
+		old, isStored := stored[s.id(row)]
+		row.scope = scopeUnder(s.config.Here)
+		if shared := row.withScope(teamScope); shared == old && !s.config.Here {
+			row = shared
+		}
+		rows[i] = row
+		isRepeated = isRepeated && row == old
+		if isStored {
 			again = append(again, row)
 		} else {
 			fresh = append(fresh, row)
 		}
+	}
+	if isRepeated {
+		return 0, nil
 	}
 	if room := max(0, maxStored-len(s.own)); len(fresh) > room {
 		left, rows = len(fresh)-room, slices.Concat(again, stableSample(fresh, room))
@@ -164,10 +174,7 @@ func (s *Store) replace(own []Packed) error {
 // takeSample recomputes s.sample and s.shared. The caller must hold s.mu.
 func (s *Store) takeSample() {
 	s.sample = s.sampleOf(s.own)
-	s.shared = s.sample
-	if slices.ContainsFunc(s.own, Packed.isLocal) {
-		s.shared = s.sampleOf(s.shareable())
-	}
+	s.takeShared()
 }
 
 func (s *Store) sampleOf(rows []Packed) []Row {

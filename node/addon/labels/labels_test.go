@@ -16,6 +16,7 @@ import (
 	"caucus/ml"
 	"caucus/node/addon/labels"
 	"caucus/node/api"
+	"caucus/node/input"
 )
 
 // open opens the store of a node, with the same state folder each time.
@@ -30,6 +31,7 @@ func open(t *testing.T, root string, from ...string) (*labels.Store, *state.Fold
 	if err != nil {
 		t.Fatal(err)
 	}
+	l.SetModels([]input.Names{input.NewNames([]string{"x"})})
 	return l, folder
 }
 
@@ -142,9 +144,12 @@ func packed(rows []labels.Row) (all []labels.Packed) {
 	return all
 }
 
+// add stores rows and shares them, so that Rows returns them.
 func add(l *labels.Store, rows []labels.Row) error {
-	_, err := l.Add(packed(rows))
-	return err
+	if _, err := l.Add(packed(rows)); err != nil {
+		return err
+	}
+	return l.Share("")
 }
 
 func TestFullStoreSamplesRowsAndAcceptsCorrections(t *testing.T) {
@@ -154,6 +159,7 @@ func TestFullStoreSamplesRowsAndAcceptsCorrections(t *testing.T) {
 		sorted = append(sorted, row(x, strconv.Itoa(x/10_000)))
 	}
 	left, err := l.Add(packed(sorted))
+	check(t, l.Share(""))
 	count := map[string]int{}
 	for _, r := range l.Rows() {
 		count[r.Label]++

@@ -32,8 +32,11 @@ const (
 
 // digest returns the count and checksum that announce this node's labels. The caller must hold s.mu.
 func (s *Store) digest() cluster.LabelsDigest {
+	if len(s.shared) == 0 {
+		return cluster.LabelsDigest{}
+	}
 	text, _ := json.Marshal(s.shared)
-	return cluster.LabelsDigest{Rows: len(s.shareable()), Hash: crc32.ChecksumIEEE(text)}
+	return cluster.LabelsDigest{Rows: len(s.ownWhere(s.sharesTarget)), Hash: crc32.ChecksumIEEE(text)}
 }
 
 // RecordDigest records the count and checksum that another node announces for its labelled rows. It returns true if the
@@ -127,7 +130,9 @@ func (s *Store) Labels() api.Labels {
 		out.Given[s.folder.Name()] = len(s.own)
 	}
 	if !s.config.Here {
-		out.Withheld = len(s.own) - len(s.shareable())
+		out.Withheld = len(s.ownWhere(func(row Packed) bool { return row.scope == localScope }))
+		out.Shared = len(s.ownWhere(s.sharesTarget))
+		out.Shareable = len(s.ownWhere(s.awaitsConsent))
 	}
 	maxLabels := 0
 	for _, id := range slices.Sorted(maps.Keys(s.others)) {

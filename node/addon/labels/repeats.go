@@ -9,7 +9,7 @@ import (
 	"caucus/ml/rowmatch"
 )
 
-// A row that is labelled again replaces the earlier one only if all its cells are equal. Another export of the same table may
+// A table's row that is labelled again replaces the earlier one only if all its cells are equal. Another export of the same table may
 // have an index column, or write its values differently. Its rows are then stored twice, and the user is told so.
 
 const minRepeats = 10

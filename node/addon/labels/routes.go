@@ -30,15 +30,27 @@ func (s routes) add() {
 	s.Route("GET /labels", server.Owner, s.labels).Doc(server.TagScores, nil, api.Labels{},
 		"How many labelled rows each member has, and whose rows this node fits its weights on.")
 	s.Route("POST /labels", server.Owner, s.addLabels).Doc(server.TagScores, []api.Labelled{}, api.Labels{},
-		"Add labelled rows, on which the node fits its voting weights.")
+		"Add labelled rows, on which the node fits its voting weights. Only a label for the same round replaces an earlier one.")
 	s.Route("POST /labels/table", server.Owner, s.addLabelTable).Doc(server.TagScores, api.TestTable{}, api.Labels{},
 		"Add labelled rows from a CSV file with a target column.")
 	s.Route("POST /labels/undo", server.Owner, s.changeLabels(s.store.Undo)).Doc(server.TagScores, nil, api.Labels{},
 		"Undo the last addition of labelled rows.")
 	s.Route("POST /labels/clear", server.Owner, s.changeLabels(s.store.Clear)).Doc(server.TagScores, nil, api.Labels{},
 		"Delete all labelled rows of this node.")
-	s.Route("POST /labels/share", server.Owner, s.changeLabels(s.store.Share)).Doc(server.TagScores, nil, api.Labels{},
-		"Agree to send members the rows that were labelled while the node predicted locally.")
+	s.Route("GET /labels/share", server.Owner, s.consent).Doc(server.TagScores, nil, api.LabelConsent{},
+		"What to ask the user before POST /labels/share.")
+	s.Route("POST /labels/share", server.Owner, s.share).Query(shareQuery{}).Doc(server.TagScores, nil, api.Labels{},
+		"Let members fetch the labelled rows that are stored now, with their targets.")
+}
+
+func (s routes) consent(*gin.Context) (any, error) { return s.store.Consent(), nil }
+
+type shareQuery struct {
+	Version string `query:"version" description:"from GET /labels/share; if the rows have changed since, nothing is shared"`
+}
+
+func (s routes) share(c *gin.Context) (any, error) {
+	return s.changeLabels(func() error { return s.store.Share(c.Query("version")) })(c)
 }
 
 func (s routes) labels(*gin.Context) (any, error) { return s.labelsNow(), nil }
@@ -47,31 +59,29 @@ func (s routes) labelsNow() api.Labels {
 	reply := s.store.Labels()
 	reply.Here = s.Here
 	if !s.Here {
-		reply.Leaves = s.whatLeaves()
+		reply.Leaves = s.whatLeaves(reply)
 	}
 	return reply
 }
 
 // whatLeaves tells the user which parts of labelled rows other members get.
-func (s routes) whatLeaves() string {
-	schema := s.Team.CurrentView().Schema
-	if schema.IsImageModel() {
+func (s routes) whatLeaves(l api.Labels) string {
+	const features = "Members get the features that their models use"
+	switch {
+	case s.Team.CurrentView().Schema.IsImageModel():
 		return "These images are sent to members, to score their models. Notebooks and apps get the pixels, even if they join later."
+	case s.store.config.KeepsTest:
+		return features + ", but no target, since this node runs or has run a hidden test."
+	case l.Shared > 0:
+		return fmt.Sprintf("%s, and the targets of the %s that you have shared.", features, ml.CountRows(l.Shared))
 	}
-	text := "Members can read these rows."
-	if s.store.config.KeepsTest {
-		text = "Members get these rows without their labels, since this node runs or has run a hidden test."
-	}
-	if extra := s.store.ExtraColumns(schema.Names); len(extra) > 0 {
-		text += fmt.Sprintf(" They include columns that your model does not use: %s.", phrase.Names(extra))
-	}
-	return text
+	return features + ", but no target."
 }
 
 // changeLabels returns a handler that calls change (undo, clear or share), and replies with the new counts.
 func (s routes) changeLabels(change func() error) server.Handler {
 	return func(*gin.Context) (any, error) {
-		if err := change(); errors.Is(err, ErrNoUndo) || errors.Is(err, ErrHere) {
+		if err := change(); errors.Is(err, ErrNoUndo) || errors.Is(err, ErrHere) || errors.Is(err, ErrChanged) {
 			return nil, api.NewProblem(http.StatusConflict, err.Error(), advice.In(err)...)
 		} else if err != nil {
 			return nil, api.NewProblem(http.StatusInsufficientStorage, err.Error())
@@ -82,7 +92,7 @@ func (s routes) changeLabels(change func() error) server.Handler {
 }
 
 // checkHere returns an error if a request asks to keep its labelled rows on this machine (here=true), but the node was
-// started without --here. Members can fetch all rows that are added to such a node.
+// started without --here. Members get the features of all rows that are added to such a node.
 func (s routes) checkHere(c *gin.Context, here bool) error {
 	o := api.Options{Here: here}
 	if err := s.MergeOptions(&o, c.Request.URL.Query()); err != nil || o.Here == s.Here {
@@ -119,7 +129,7 @@ func (s routes) addLabels(c *gin.Context) (any, error) {
 			}
 			row.Features = one.ValuesByName(0)
 		}
-		rows = append(rows, row.Pack())
+		rows = append(rows, s.store.observation(row.Pack(), l.Round))
 	}
 	return s.saveLabels(v.Labels, rows, 0)
 }

@@ -81,8 +81,8 @@ type storedRow struct {
 func (stored storedRow) row() Row {
 	row := stored.rowJSON.row()
 	row.scope = localScope
-	if stored.Scope == teamScope { // only a row that says so may leave
-		row.scope = teamScope
+	if stored.Scope == teamScope || stored.Scope == scoringScope { // only a row that says so may leave
+		row.scope = stored.Scope
 	}
 	return row
 }
@@ -110,6 +110,11 @@ func (p Packed) withApart(value ml.Value) Packed {
 	}
 	row.Features[apartColumn] = value
 	return row.Pack()
+}
+
+func (p Packed) withScope(s scope) Packed {
+	p.scope = s
+	return p
 }
 
 // distinct returns one row for each key. If a row is labelled twice, the last label counts.
@@ -156,7 +161,7 @@ func stableSample[R labelled](rows []R, n int) []R {
 func (s *Store) writeRows(file string, rows []Packed) error {
 	size := 0
 	for _, row := range rows {
-		size += len(row.key) + len(row.Label) + len(`{"features":,"label":"","scope":"local"} `)
+		size += len(row.key) + len(row.Label) + len(`{"features":,"label":"","scope":"scoring"} `)
 	}
 	lines := bytes.NewBuffer(make([]byte, 0, size))
 	for _, row := range rows {

@@ -32,12 +32,13 @@ func TestAKillDuringAnAdditionKeepsAnUndoPoint(t *testing.T) {
 	check(t, err, folder.Close()) // Windows cannot copy a locked file
 	l, err = labels.Open(folder, labels.Config{}, slog.New(slog.DiscardHandler))
 	check(t, err)
-	check(t, add(l, rows(5, 9)))
+	_, err = l.Add(packed(rows(5, 9)))
+	check(t, err)
 
 	for file, snapshot := range killedAfter {
 		t.Run("killed after writing "+file, func(t *testing.T) {
 			l, _ := open(t, snapshot)
-			had := len(l.Rows())
+			had := l.Labels().Given["bo"]
 			check(t, l.Undo())
 			if want := map[int]int{5: 2, 9: 5}[had]; len(l.Rows()) != want {
 				t.Errorf("undo leaves %d of %d rows, want %d", len(l.Rows()), had, want)

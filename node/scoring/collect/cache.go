@@ -1,11 +1,13 @@
 package collect
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"hash/crc32"
 	"hash/fnv"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -31,6 +33,7 @@ type Query struct {
 	Keys        []uint64                          // hash of each row
 	VoteSources func(*team.Member) []*team.Member // whom to ask for a voter, best first: its node, or a local copy of its model
 	IsPrivate   bool                              // a mere reconnection, as after this node's restart, causes no recheck
+	HidesOrder  bool                              // send the rows in the order of Keys, since theirs may follow the target
 
 	// HeldOut, if set, fetches the out-of-fold predictions of a member that has this node's table, so the rows are not sent.
 	// Any other answerer, such as the local copy of a model trained on another table, predicts the rows as usual.
@@ -197,6 +200,9 @@ func (c *Cache) predictions(ctx context.Context, v *team.View, q Query, m *team.
 	asked := missing[len(missing)-quota(m, len(missing), len(now.Votes)):] // under a rate limit, prefer the newest rows
 	if len(asked) == 0 || !m.CanVote() {
 		return old.Votes
+	}
+	if q.HidesOrder {
+		slices.SortFunc(asked, func(a, b int) int { return cmp.Compare(q.Keys[a], q.Keys[b]) })
 	}
 	predictions := c.fetch(ctx, v, q, m, rows, asked)
 	c.mu.Lock()

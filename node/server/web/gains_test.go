@@ -91,7 +91,7 @@ func TestScoresButtonSendsRowsAndPrivacySwitchStopsIt(t *testing.T) {
 	ana.visit("test")
 	ana.see("#scoreboard tfoot", "not scoredbo")
 	ana.see("#worth", "only on centroids")
-	ana.see("#send-rows-about", privacy.SampleDisclosure)
+	ana.see("#send-rows-about", privacy.SampleDisclosure(nil)+" These columns leave: ")
 	ana.wait(`document.querySelectorAll("#scoreboard .bar").length === 2`) // her model and the baseline
 	ana.wait(`!/caucus |--|To score them/.test(document.getElementById("test-tab").innerText)`)
 	ana.expectLittleProse("the offer")

@@ -49,7 +49,7 @@ func TestPrivacyReportAndUndoingLabels(t *testing.T) {
 	p.holds(`!/Delete all|Undo last|caucus serve/.test(document.body.innerText)`)
 	p.click("#to-ask")
 	p.click("#truth button")
-	p.see("#truth", "Members can read these rows")
+	p.see("#truth", "but no target")
 	p.click("#to-privacy")
 	p.click("#whole-sheet > summary")
 	p.see("#sheet", "You have 1.")
@@ -66,6 +66,32 @@ func TestPrivacyReportAndUndoingLabels(t *testing.T) {
 	p.eval("window.confirm = () => true")
 	p.click("#clear-labels")
 	p.see("#labels-changed", "0 rows")
+	p.clean()
+}
+
+func TestEqualRowsAreLabelledApartAndSharedAfterAQuestion(t *testing.T) {
+	p := open(t, startNodes(t, dataset.Iris(), 2)[0].WebUILink())
+	p.ready()
+	const pressed = `document.querySelector('#truth button[aria-pressed="true"]')`
+	for rows := range 3 {
+		p.eval(`document.querySelector("#truth .picker").remove()`)
+		p.click("#ask")
+		p.click("#truth button")
+		p.see("#learning", fmt.Sprint(" ", rows+1, "."))
+	}
+	p.click("#truth button:last-child") // a correction
+	p.wait(pressed + `?.textContent === "virginica"`)
+	p.click("#to-privacy")
+	p.see("#labels-changed", "You have labelled 3 rows.")
+
+	p.eval("window.confirm = (question) => { window.asked = question; return false }")
+	p.click("#share-labels")
+	p.wait(`window.asked?.includes("3 rows that you have labelled, with the targets")`)
+	p.holds(`!document.getElementById("labels-changed").textContent.includes("can fetch")`)
+	p.eval("window.confirm = () => true")
+	p.click("#share-labels")
+	p.see("#labels-changed", "Members can fetch 3 rows with the targets.")
+	p.wait(`!document.getElementById("share-labels").checkVisibility()`)
 	p.clean()
 }
 

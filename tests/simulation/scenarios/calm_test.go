@@ -249,11 +249,9 @@ func (s *scenario) checkTaught(p *person, team api.Members) {
 		if m.State != api.Online || !p.hasTable() {
 			continue
 		}
-		got, want := labels.Given[m.Name], owner.labelled[0]
-		if owner.settings.isOn("here") || owner.contest.hasKeptATest && got == 0 {
-			want = 0
-		}
-		if least += got; got > want || got < want-owner.mostLocal {
+		theirs, _ := get[api.Labels](s, owner, "/labels")
+		got, want := labels.Given[m.Name], theirs.Shared
+		if least += got; got != want || want > owner.mostShared {
 			s.broken("a node has old news of labelled rows", "%s counts %d of %s, and not %d", p.Name, got, m.Name, want)
 		}
 	}

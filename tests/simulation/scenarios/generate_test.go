@@ -197,6 +197,9 @@ func (w *writer) useTeam(who string) {
 	}
 	for range 1 + w.IntN(3) {
 		w.step(who, w.pick("asks", "asks here", "labels 2", "labels 5", "labels 11", "labels undo", "labels clear", "sets", "rotates"))
+		if w.IntN(2) == 0 {
+			w.step(who, "labels share")
+		}
 		if w.chance(0.4) {
 			w.step("all wait", w.delay())
 		}

@@ -82,7 +82,7 @@ type person struct {
 	hasNewMail  bool     // the file of --with was overwritten, and a restart will read it
 	labelled    []int    // how many labelled rows it has; several counts if it was killed while they changed
 	undone      []int    // the value of labelled before the last rows were added
-	mostLocal   int      // at most so many of them were labelled under --here, and stay when that ends
+	mostShared  int      // the most that it has had when she shared them
 	neverSent   []string // values that were planted in requests and labelled rows with --here
 	contest     contestModel
 	mayHaveLent bool

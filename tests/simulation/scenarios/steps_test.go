@@ -50,7 +50,7 @@ var verbs = map[string]func(s *scenario, p *person, words []string){
 	"sent":    whileRunning((*scenario).expectSent),   // ana sent bo cy: her training rows; only in written scenarios
 	"asks":    whileRunning((*scenario).ask),          // ana asks [here]
 	"weighs":  whileRunning((*scenario).askWithout),   // ana weighs bo: with 0, and herself with 2
-	"labels":  whileRunning((*scenario).label),        // ana labels 5|undo|clear
+	"labels":  whileRunning((*scenario).label),        // ana labels 5|undo|clear|share
 	"edits":   (*scenario).edit,                       // ana edits sort|shuffle|delete|add|answers|ages|unit|case|swap|undo
 
 	// Who is in which team; see membership_test.go.
@@ -86,7 +86,7 @@ var grammar = regexp.MustCompile(strings.NewReplacer(
 	is-at-home|tunnels|sets|renames|tightens|rotates|stops|is-killed|fills-disk|frees-disk|leaves|exports( table)?|(has|ranks|sent)( PERSON)*|asks( here)?|(crashes-at|moves-to) \d+|
 	deploys|scales-down|writes-token|founds|resumes|quits|follows PERSON|expels PERSON( anyway| keeping)?|repeats|races PERSON PERSON PERSON|
 	lends|poses-as PERSON PERSON|
-	labels (\d+|undo|clear)|edits (sort|shuffle|delete|add|answers|ages|unit|case|swap|undo)|(removes|cuts|mutes|weighs) PERSON|lags PERSON TIME|
+	labels (\d+|undo|clear|share)|edits (sort|shuffle|delete|add|answers|ages|unit|case|swap|undo)|(removes|cuts|mutes|weighs) PERSON|lags PERSON TIME|
 	(types|clicks)( yes| ignore=(age|none)| data=(own|other|shared)| test=(a|b|c|none)| labels-from=(me|members)| join=(nowhere|PERSON)|
 	 answers=(asked|none)| id=(id|none)| with=(none|PERSON)|
 	 model=(auto|bayes|boost|knn|linear|randforest|svm|tree)| (drop|lend|send-rows|allow-guessing|here|members-only|hand-out)=(true|false))*))$`))
@@ -271,6 +271,10 @@ func (s *scenario) label(p *person, words []string) {
 	if !p.hasTable() {
 		return
 	}
+	if words[0] == "share" {
+		s.shareLabels(p)
+		return
+	}
 	var rows []api.Labelled
 	request, after := "POST /labels/"+words[0], p.undone
 	switch words[0] {
@@ -281,9 +285,6 @@ func (s *scenario) label(p *person, words []string) {
 		request, rows, after = "POST /labels", s.newLabelled(p, number(s, words[0])), nil
 		for _, n := range p.labelled {
 			after = append(after, n+len(rows))
-		}
-		if p.settings.isOn("here") || p.unsure["here"] != "" {
-			p.mostLocal += len(rows)
 		}
 	}
 	_, err := laptop.Call[api.Labels](p.Laptop, request, rows)
@@ -297,6 +298,17 @@ func (s *scenario) label(p *person, words []string) {
 		p.labelled, p.undone = after, p.labelled
 	}
 	s.checkLabelled(p)
+}
+
+// shareLabels shares a person's labelled rows, unless some are planted as never to leave.
+func (s *scenario) shareLabels(p *person) {
+	if slices.Contains(p.neverSent, labelledMarkOf(p)+"-locally") {
+		return
+	}
+	p.mostShared = max(p.mostShared, slices.Max(p.labelled))
+	if _, err := laptop.Call[api.Labels](p.Laptop, "POST /labels/share", nil); err != nil {
+		s.note("refused: %v", err)
+	}
 }
 
 func (s *scenario) newLabelled(p *person, count int) (rows []api.Labelled) {

@@ -17,8 +17,7 @@ export function makePrivacy(card, ask) {
   addEventListener("storage", () => showHere(byId("here").disabled)); // all tabs of the browser share the choice
   if (hasPassword() && card.columns.some((column) => column.hidden)) offerRareWords().catch(console.error);
   whenShown("privacy-tab", showSheet);
-  byId("share-labels").onclick = () =>
-    confirm("Send the withheld rows to all members? They may keep them.") && change("/labels/share");
+  byId("share-labels").onclick = share;
   byId("undo-labels").onclick = () => change("/labels/undo");
   byId("clear-labels").onclick = () => confirm("Delete all labelled rows of this node? This cannot be undone.") && change("/labels/clear");
 }
@@ -59,6 +58,17 @@ export function showLocked() {
   if (byId("join").hidden) byId("login").showModal();
 }
 
+/** share asks the node's question, and then shares the rows that it was about. */
+async function share() {
+  try {
+    /** @type {{question: string, version: string}} */
+    const { question, version } = await call("/labels/share");
+    if (!question || confirm(question)) await change(`/labels/share?version=${version}`);
+  } catch (problem) {
+    byId("labels-changed").textContent = sentence(problem.message);
+  }
+}
+
 async function change(path) {
   try {
     await call(path, {});
@@ -69,16 +79,17 @@ async function change(path) {
 }
 
 /**
- * showLabelled offers to take labelled rows back, and to share withheld ones.
- * @param {{node: string, given: Record<string, number>, withheld?: number}} labels the reply of GET /labels
+ * showLabelled offers to take labelled rows back, and to share them.
+ * @param {{node: string, given: Record<string, number>, withheld?: number, shared?: number, shareable?: number}} labels the reply of GET /labels
  * @param {boolean} hasChanged people have just done either
  */
-function showLabelled({ node, given, withheld = 0 }, hasChanged) {
+function showLabelled({ node, given, withheld = 0, shared = 0, shareable = 0 }, hasChanged) {
   const rows = given[node] ?? 0;
   byId("labelled").hidden = rows === 0 && !hasChanged;
   byId("undo-labels").hidden = byId("clear-labels").hidden = rows === 0;
-  byId("share-labels").hidden = withheld === 0;
+  byId("share-labels").hidden = shareable === 0;
   fill("labels-changed", hasChanged && "Done. ", `You have labelled ${rowCount(rows)}.`,
+    shared > 0 && ` Members can fetch ${rowCount(shared)} with the targets.`,
     withheld > 0 && ` Your node withholds ${rowCount(withheld)} that you labelled under “Predict locally”.`);
 }
 

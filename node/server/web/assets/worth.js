@@ -36,6 +36,7 @@ let advice; // on teammates without a score
 
 watchSetup((now) => {
   if (setup?.settings["send-rows"] && !now.settings["send-rows"]) clearOutcome("send-rows-outcome");
+  if (now.settings["send-rows"] && setup && !setup.settings["send-rows"]) dropSendAdvice();
   setup = now;
   showAction();
 });
@@ -82,8 +83,14 @@ export function offerAction(listed) {
   showAction();
 }
 
+/** dropSendAdvice removes the button once the user has agreed. It returns if the node needs a new budget. */
+function dropSendAdvice() {
+  if (advice?.code === "send_rows") advice = undefined;
+  showAction();
+}
+
 function showAction() {
-  if (!advice || (advice.code === "send_rows" && setup?.settings["send-rows"])) {
+  if (!advice) {
     fill("action");
   } else if (advice.code === "ask_to_lend") {
     fill("action", el("p", null, sentences.ask_to_lend({})));
@@ -97,8 +104,8 @@ function showAction() {
   }
 }
 
-function sendRows() {
+async function sendRows() {
   const outcome = "send-rows-outcome";
   const text = `\u201cSend my rows\u201d is switched on. ${sentences.stop_sending({})}`;
-  change({ "send-rows": true }, outcome, () => ({ outcome, text }));
+  if (await change({ "send-rows": true }, outcome, () => ({ outcome, text }))) dropSendAdvice();
 }

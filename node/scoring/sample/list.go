@@ -1,0 +1,131 @@
+package sample
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"time"
+
+	"github.com/gofrs/flock"
+
+	"caucus/cluster/state"
+	"caucus/ml"
+)
+
+// The files lie beside the state directories of the user's nodes. No node's name begins with a dot.
+const (
+	sharedDir = "../.sent-rows"
+	listFile  = sharedDir + "/lists.json"
+	lockFile  = sharedDir + "/lock"
+)
+
+// ErrDamaged means that nobody knows which rows have left.
+var ErrDamaged = errors.New("the list of sent rows is damaged")
+
+// A record is the content of listFile.
+type record struct {
+	Secret string           `json:"secret"`
+	Lists  map[string]*list `json:"lists"` // by the ml.ColumnKey of the target
+}
+
+// A list has the rows that have left for one target.
+type list struct {
+	Keys
+	Drawn int `json:"drawn"` // how many; imported samples may lack the keys of some
+	Limit int `json:"limit"` // where the current budget ends
+}
+
+func (r *record) listOf(target string) *list {
+	key := ml.ColumnKey(target)
+	if r.Lists[key] == nil {
+		r.Lists[key] = &list{Limit: MaxRows}
+	}
+	return r.Lists[key]
+}
+
+func (l *list) add(keys Keys, row int) {
+	l.Cells = append(l.Cells, keys.Cells[row])
+	l.Features = append(l.Features, keys.Features[row])
+}
+
+func (r *record) isValid() bool {
+	for _, l := range r.Lists {
+		if l == nil || len(l.Cells) != len(l.Features) || l.Drawn < len(l.Cells) {
+			return false
+		}
+	}
+	return r.Secret != "" && r.Lists != nil
+}
+
+// read needs no lock, since the file is replaced atomically.
+func read(folder *state.Folder) (*record, error) {
+	text, err := folder.ReadFile(listFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		secret := sha256.Sum256([]byte("caucus sample " + folder.Key().HashKey()))
+		return &record{Secret: fmt.Sprintf("%x", secret), Lists: map[string]*list{}}, nil
+	} else if err != nil {
+		return nil, fmt.Errorf("cannot read the list of sent rows: %w", err)
+	}
+	var r record
+	if json.Unmarshal(text, &r) != nil || !r.isValid() {
+		return nil, fmt.Errorf("%w. Restore %s, or delete it to count from zero", ErrDamaged, folder.Path(listFile))
+	}
+	return &r, nil
+}
+
+// update applies a change under the lock of all the user's nodes, and saves it unless it fails.
+func update(folder *state.Folder, change func(*record) error) error {
+	if err := os.MkdirAll(folder.Path(sharedDir), 0o700); err != nil {
+		return state.CannotWrite(folder.Path(sharedDir), err)
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+	defer cancel()
+	lock := flock.New(folder.Path(lockFile))
+	defer lock.Close()
+	if _, err := lock.TryLockContext(ctx, 10*time.Millisecond); err != nil {
+		return fmt.Errorf("cannot lock the list of sent rows: %w", err)
+	}
+	r, err := read(folder)
+	if err != nil {
+		return err
+	}
+	before, _ := json.Marshal(r) // cannot fail for numbers and strings
+	if err := change(r); err != nil {
+		return err
+	}
+	if after, _ := json.Marshal(r); !bytes.Equal(after, before) {
+		return folder.Write(listFile, after)
+	}
+	return nil
+}
+
+// Import lists rows that have left without Take. drawn is their number, including those whose keys are lost, and secret
+// the key that chose them, or "". Importing the same rows again changes nothing.
+func (b Budget) Import(keys Keys, drawn int, secret string) error {
+	return update(b.Folder, func(r *record) error {
+		if len(r.Lists) == 0 && secret != "" {
+			r.Secret = secret
+		}
+		l := r.listOf(b.Target)
+		listed := indexOf(l.Cells)
+		count := min(len(keys.Cells), len(keys.Features))
+		known := 0
+		for row := range count {
+			if _, ok := listed[keys.Cells[row]]; ok {
+				known++
+			} else {
+				l.add(keys, row)
+			}
+		}
+		if known < count {
+			l.Drawn += max(drawn, count) - known
+		}
+		l.Drawn = max(l.Drawn, drawn)
+		return nil
+	})
+}
