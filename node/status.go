@@ -12,6 +12,7 @@ import (
 	"caucus/internal/advice"
 	"caucus/internal/phrase"
 	"caucus/ml/centroids"
+	"caucus/ml/dataset"
 	"caucus/node/api"
 	"caucus/node/api/shell"
 	"caucus/node/consensus/wording"
@@ -115,7 +116,7 @@ func (c Config) privacyFlags() (flags string) {
 	if len(c.Drop) > 0 { // "+" adds to the teammate's own --drop list instead of replacing it
 		flags = " --drop " + shell.Quote("+"+shell.Columns(c.Drop))
 	}
-	if c.Table != nil && c.Table.PersonColumn != "" {
+	if c.Table != nil && c.Table.PersonColumn != "" && !dataset.IsNoPersons(c.Table.PersonColumn) { // a teammate may lack a column called none
 		flags += shell.Flag("person", c.Table.PersonColumn)
 	}
 	if c.MinRows > centroids.MinRows || c.MinRows == 0 {

@@ -8,6 +8,7 @@ var (
 	UseRegression  = Advice{Code: "use_regression", Text: "For regression: --as number"}
 	DetectTask     = Advice{Code: "detect_task", Text: "Omit --as to detect the task"}
 	ChoosePerson   = Advice{Code: "choose_person", Text: "Name their column with --person, or pass --person= if each row is another person"}
+	DenyPersons    = Advice{Code: "deny_persons", Text: "If these are no persons, or you predict for the same ones: --person none"}
 	WithholdColumn = Advice{Code: "withhold_column", Text: "To withhold some, use --drop"}
 )
 

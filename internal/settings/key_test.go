@@ -32,7 +32,7 @@ func TestParseInvitation(t *testing.T) {
 	for name, c := range map[string]struct{ message, want string }{
 		"all five":                 {`serve --drop +a,b --person "nr" --groups 0 --here --members-only --join "L"`, " --drop a,b --groups 0 --here --members-only --person nr"},
 		"other flags are ignored":  {`--data /x --lend --tunnel x --hand-out --upstream u`, ""},
-		"nothing is loosened":      {`--here=false --groups 2 --drop= --person= --groups -3`, ""},
+		"nothing is loosened":      {`--here=false --groups 2 --drop= --person= --person none --groups -3`, ""},
 		"a chat has changed it":    {"Hi! —drop “+A Secret”\u00a0—here\n—join “L” Bye", ` --drop "A Secret" --here`},
 		"a mail has wrapped it":    {"--drop \"+A\r\nSecret\" --groups\n20", ` --drop "A Secret" --groups 20`},
 		"a flag in a name is text": {`--label "x --here" --join L`, ""},

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
 )
 
 // Restrictions returns the settings of s that let less leave than the defaults do.
@@ -22,6 +23,8 @@ func (s Settings) isTightenedBy(other Settings, k Key) bool {
 	switch {
 	case !k.Is(Restriction) || !other.IsOn(k):
 		return false
+	case k == Person:
+		return !other.hasNoPersons() && (!s.IsOn(k) || s.hasNoPersons())
 	case k == Drop:
 		return len(withoutColumns(other.Drop, s.Drop...)) > 0
 	case k == Groups && s.Has(Groups):
@@ -31,6 +34,9 @@ func (s Settings) isTightenedBy(other Settings, k Key) bool {
 	}
 	return !s.IsOn(k)
 }
+
+// hasNoPersons reports whether Person turns the recognition of persons off. That is no restriction, but lifts one.
+func (s Settings) hasNoPersons() bool { return dataset.IsNoPersons(s.Person) }
 
 // isStricter reports whether one value of --groups lets less leave than another. Neither of 0 and 20 does: 0 sends no
 // centroids, but lists the categories that the default does.

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 
+	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/ml/rowmatch"
 	"caucus/ml/table"
@@ -56,8 +57,8 @@ func (f *file) recognisePersons(t *Dataset) {
 	t.guessedColumn = best.column.Name
 	t.hasVisits = best.hasVisits
 	count := t.setPersons(best.ids)
-	f.note("%s seems to identify %d persons. Each stays in one fold, and no centroid is one person's. If not, say so (--person none).",
-		best.column.Name, count)
+	const text = "%s seems to identify %d persons, so each stays in one fold, and no centroid is one person's. %s"
+	f.note(text, best.column.Name, count, advice.DenyPersons)
 }
 
 var visit = regexp.MustCompile(`^(.*\d)[-_. ]\d+$`) // a person's id plus a visit number, such as S01_3; captures S01

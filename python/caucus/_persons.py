@@ -11,6 +11,13 @@ from ._table import count_of
 MIN_PERSONS = 5
 
 
+def means_nobody(X: Any, person: str) -> bool:
+    """Return whether person is "" or "none". The latter names a column of X if that can identify persons."""
+    if person.lower() != "none":
+        return not person
+    return len(set(find_ids(X, person) or []) - {""}) < MIN_PERSONS
+
+
 def person_ids(X: Any, person: Any) -> list[str]:
     """Return the id of the person in each row of X."""
     ids = find_ids(X, person) if isinstance(person, str) else _in_order_of(X, person)

@@ -63,7 +63,23 @@ func (s routes) previewFile(c *gin.Context) (any, error) {
 			o.TeamLabels = append(o.TeamLabels, m.Target)
 		}
 	}
+	if o.Person = s.personFor(c.Param("name")); o.Person != "" {
+		o.Optional = []string{o.Person}
+	}
 	return s.store.Preview(path, o)
+}
+
+// personFor returns the setting "person" that the node would read an upload with. Only a column lasts for another table.
+func (s routes) personFor(upload string) string {
+	if s.Setup.Now == nil {
+		return ""
+	}
+	saved := s.Setup.Now().Settings
+	isCurrent := saved.Data != nil && *saved.Data == upload
+	if saved.Person == nil || dataset.IsNoPersons(*saved.Person) && !isCurrent {
+		return ""
+	}
+	return *saved.Person
 }
 
 // WithBody saves the request body as a temporary file. The callback gets its path, and a model card with the team's

@@ -8,7 +8,7 @@ import { pathOf } from "./upload.js";
 
 export function centroidsPart() {
   const groups = el("input", { id: "groups", type: "number", min: "0", step: "1", required: true });
-  const person = el("input", { id: "person", list: "person-columns", placeholder: "None", autocomplete: "off", spellcheck: "false", onfocus: offerColumns });
+  const person = el("input", { id: "person", list: "person-columns", placeholder: "Detect", autocomplete: "off", spellcheck: "false", onfocus: offerColumns });
   const columns = el("datalist", { id: "person-columns" });
   /** @type {import("./settings.js").Settings} */
   let saved = {};
@@ -40,7 +40,7 @@ export function centroidsPart() {
   });
   return fold("centroids", "Centroids and persons", el("form", { class: "stack", onsubmit: save },
     el("label", { class: "above" }, "Fewest rows or persons in a centroid (0 shares none)", groups),
-    el("label", { class: "above" }, "Person column, if one person has several rows", person), columns,
+    el("label", { class: "above" }, "Person column, if one person has several rows, or “none”", person), columns,
     el("div", { class: "actions" }, el("button", { id: "centroids-save" }, "Save")),
     outcome("centroids-outcome")));
 }
