@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -262,6 +263,15 @@ func (c *Cluster) hasOwnLink(links []identity.Link) bool {
 	return slices.ContainsFunc(links, func(link identity.Link) bool { return !f.IsForeign(link) })
 }
 
+// hasOnlyAddresses reports whether no link says which team it leads to. A token file does, and so does this node's own
+// address.
+func (c *Cluster) hasOnlyAddresses() bool {
+	self := fmt.Sprint("http://localhost:", c.config.Port)
+	namesTeam := func(link identity.Link) bool { return link.Token != nil || c.config.Machine.Same(link.URL, self) }
+	links := c.config.Links
+	return len(links) > 0 && c.config.Sources.TokenFile == nil && !slices.ContainsFunc(links, namesTeam)
+}
+
 // isNewcomer reports whether the node still waits to join its first team, so that its own token is known to nobody.
 func (c *Cluster) isNewcomer() bool { return c.wanted.IsPending && len(c.known) == 0 }
 
@@ -281,7 +291,8 @@ func (c *Cluster) AvoidsOldTeam() bool {
 		return false
 	}
 	// A node without members is not held, but a class may have its link nonetheless.
-	return c.isHeld() || c.Joining().IsPending && !c.hasOwnLink(c.config.Links)
+	mayLeave := !c.hasOwnLink(c.config.Links) || c.hasOnlyAddresses()
+	return c.isHeld() || c.Joining().IsPending && mayLeave
 }
 
 func (c *Cluster) isHeld() bool {

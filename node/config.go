@@ -6,6 +6,7 @@ package node
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"log/slog"
 	"time"
@@ -85,6 +86,9 @@ type Config struct {
 	PersonCounts  []map[string]int // see ml.Card.CountingPersons; nil unless persons are stated
 	ServerURL     string           // where an external model runs; the node leaves its port free
 	AvoidsOldTeam bool             // see cluster.Config
+
+	Audience     Audience              // the teams that may get LentFile, sent rows and a handed-out table
+	OnTeamChange func(context.Context) // is called when the team has become known, or is no longer that of Audience; may be nil
 
 	privacy.Switches
 }

@@ -55,7 +55,8 @@ func (n *Node) meet(ctx context.Context, isRejoining bool) {
 // CheckLinks returns nil if one of the links in c.Join would let this node in, without joining. Call it before a change
 // of settings, so that a bad link changes nothing. c.Folder must be open.
 func (n *Node) CheckLinks(ctx context.Context, c Config) error {
-	if slices.ContainsFunc(c.Join, n.cluster.IsInTeamOf) {
+	isOwn := func(link identity.Link) bool { return link.Token != nil && n.cluster.IsInTeamOf(link) }
+	if slices.ContainsFunc(c.Join, isOwn) {
 		return nil
 	}
 	f := c.finder(n.url)

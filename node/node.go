@@ -9,6 +9,7 @@ import (
 	"net"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"caucus/cluster"
@@ -39,6 +40,7 @@ type Node struct {
 	log     *slog.Logger
 
 	switches     privacy.Switches
+	audience     atomic.Pointer[Audience]
 	mailedFiles  []string // the files of --with
 	privacyFlags string   // flags that the invitation passes on to teammates
 
@@ -101,6 +103,8 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 		return nil, err
 	}
 
+	n.SetAudience(c.Audience)
+	c.HiddenTest.MayHandOut = n.mayHandOut
 	if err := n.newTeam(c); err != nil {
 		return nil, err
 	}
@@ -118,6 +122,9 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 		return nil, err
 	}
 	n.team.Go(n.reportFirstAttempt)
+	if c.OnTeamChange != nil {
+		n.watchAudience(c.OnTeamChange)
+	}
 	return n, nil
 }
 
@@ -176,7 +183,7 @@ func (n *Node) newTeam(c Config) (err error) {
 	n.onClose(n.team.Close)
 	n.keepDroppedLocal(c)
 	n.team.Overrule(c.Trust, c.Weights, strings.TrimPrefix(n.url, "http://"))
-	n.cluster.SetGate(n.sent.Gate(c.Switches, n.team))
+	n.cluster.SetGate(n.forAudience(n.sent.Gate(c.Switches, n.team)))
 	n.recent = history.NewRecent(n.cluster, n.events)
 	return nil
 }

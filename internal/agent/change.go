@@ -26,6 +26,8 @@ import (
 type change struct {
 	server.Change
 	done chan error
+
+	isReview bool // nothing is asked, but the node's team has changed
 }
 
 // errTableLeft aborts a settings change if a member first downloaded the table of --hand-out while the change was being
@@ -44,7 +46,7 @@ func (h *runner) setup(ctx context.Context, fixed string) server.Setup {
 			return api.NewProblem(http.StatusLocked, "your node is busy with another change. Try again when that is done")
 		}
 		defer h.changing.Unlock()
-		c := change{asked, make(chan error, 1)}
+		c := change{Change: asked, done: make(chan error, 1)}
 		select {
 		case h.changes <- c:
 			return <-c.done
@@ -61,6 +63,12 @@ func (h *runner) watch(ctx context.Context) error {
 		c, err := h.awaitChange(ctx)
 		if c == nil {
 			return err
+		}
+		if c.isReview {
+			if err := h.followTeamChange(ctx); err != nil {
+				return err
+			}
+			continue
 		}
 		h.progress.Store(&api.Progress{What: "reading"})
 		asked := h.asked
@@ -110,7 +118,13 @@ func (h *runner) change(ctx context.Context, c change) error {
 			return node.WithoutRetry(err)
 		}
 	}
-	return h.replace(ctx, next, sent)
+	if err := h.replace(ctx, next, sent); err != nil {
+		return err
+	}
+	if err := h.reviewConsents(ctx); err != nil {
+		return err
+	}
+	return h.owner.announce(ctx)
 }
 
 // replace stops the node, and starts it with another plan. sent is hiddentest.LastSent from before that was made.
@@ -118,7 +132,8 @@ func (h *runner) replace(ctx context.Context, next *plan, sent string) error {
 	old := h.plan
 	joins := next.Change.Typed.Has(settings.Join)
 	next.Record = h.owner.record(next, next.config.Model.Card())
-	if !h.node.IsJoining() { // its links have worked, or "caucus leave" has ended them
+	// Its links have worked, or "caucus leave" has ended them. Beside a token file, their DNS names lead to new members.
+	if !h.node.IsJoining() && old.config.Token == nil {
 		old.config.Join = nil
 	}
 	if !joins && old.config.Join == nil {
@@ -154,7 +169,7 @@ func (h *runner) replace(ctx context.Context, next *plan, sent string) error {
 		return errors.Join(err, h.start(ctx, old))
 	}
 	h.setPlan(next)
-	return h.owner.announce(ctx)
+	return nil
 }
 
 // prepare builds the configuration and the model for a node with the changed settings, as Serve does for a command line.
@@ -193,6 +208,11 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 		d.Record.Name = cmp.Or(typed.Name, h.node.Name())
 		d.Record.KeepsName = d.Record.KeepsName || typed.Name != "" || !c.MustLast // a student tries many models
 	}
+	return h.nextPlan(ctx, d)
+}
+
+// nextPlan makes the plan for a change of the running node.
+func (h *runner) nextPlan(ctx context.Context, d resume.Decision) (*plan, error) {
 	if h.plan.suffices(d) {
 		return h.reusePlan(ctx, d)
 	}

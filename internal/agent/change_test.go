@@ -80,7 +80,7 @@ func testLessonCanBeSetUpEntirelyInWebUI(t *simulation.T) {
 	teacher.want(409, "is using ship.csv", "DELETE /files/ship.csv", "")
 	teacher.want(200, `"hand-out":false`, "PATCH /settings", `{"data":"ship-2.csv"}`)
 	teacher.shows(`"hand-out" was for another table`)
-	teacher.want(200, "Secret is no longer dropped", "GET /settings", "")
+	teacher.want(200, `"drop":["Secret"]`, "GET /settings", "")
 	teacher.want(200, `[{"name":"ship-2.csv","bytes":`+strconv.Itoa(len(ship(100)))+`,"in_use":true}]`, "DELETE /files/ship.csv", "")
 
 	teacher.want(409, "your teammate ana", "PATCH /settings", `{"label":"Fare"}`)

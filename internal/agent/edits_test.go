@@ -140,7 +140,7 @@ func TestAScoreThatIsNotComparableHasNoRankAnywhere(t *testing.T) {
 		first := teacher.markOf(1, "ana")
 		teacher.serve("--drop", "+height").eventually("GET /board", "which the test does not have")
 		ana.Stop()
-		teacher.serve("--drop=grower", "--yes=all").wantUnranked("lacked the column height")
+		teacher.serve("--drop=", "--drop=grower", "--yes=all").wantUnranked("lacked the column height")
 		ana.serve()
 		teacher.until("her first score", func() bool { return teacher.markOf(1, "ana") == first })
 	})

@@ -197,7 +197,7 @@ func testFailedOrUnconfirmedChangeHandsOutNoNewData(t *simulation.T) {
 		}
 	}
 
-	teacher.has(teacher.send("PATCH /settings", `{"data":"more.csv"}`), "^200")
+	teacher.has(teacher.send("PATCH /settings", `{"data":"more.csv","drop":[]}`), "^200")
 	teacher.has(teacher.send("PATCH /settings?confirm=true", `{"hand-out":true}`), "^409", "the column grower")
 	teacher.has(teacher.send("PATCH /settings?confirm=true", `{"hand-out":true}`), "^200")
 	teacher.has(teacher.handsOut(), "^id,grower,")

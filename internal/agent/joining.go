@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"caucus/cluster"
+	"caucus/cluster/identity"
 	"caucus/cluster/session"
 	"caucus/internal/agent/resume"
 	"caucus/internal/settings"
@@ -27,8 +29,8 @@ func (h *runner) saveJoin(next settings.Record) (undo func()) {
 }
 
 // hasSettingsForNewTeam reports whether a join link has come with settings that the node's old team has not seen. A
-// notebook's model is always new, and a --config file may have been edited.
-func (h *runner) hasSettingsForNewTeam(d resume.Decision) bool {
+// notebook's model is always new. A --config file may have been edited, but is rerun with the addresses of teammates.
+func (h *runner) hasSettingsForNewTeam(d resume.Decision, links []identity.Link) bool {
 	if len(d.Settings.Join) == 0 {
 		return false
 	}
@@ -40,7 +42,11 @@ func (h *runner) hasSettingsForNewTeam(d resume.Decision) bool {
 		return isAddress || endsLending || endsSending || k.Is(settings.Weighting)
 	}
 	changed := before.Differences(d.Stored.Effective, slices.DeleteFunc(settings.All(), isIncidental)...)
-	return h.isChild || before.Config != "" || len(changed) > 0
+	isTeammates := func(link identity.Link) bool {
+		return link.Token == nil && slices.Contains(cluster.MemberURLs(h.folder), link.URL)
+	}
+	mayBeEdited := before.Config != "" && !slices.ContainsFunc(links, isTeammates)
+	return h.isChild || mayBeEdited || len(changed) > 0
 }
 
 // silenceTimeout is how long a start waits for a team that does not respond, in all. The join then stays pending.

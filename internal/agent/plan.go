@@ -65,7 +65,7 @@ func (h *runner) configOf(d resume.Decision) (node.Config, error) {
 	config.Log = h.Log
 	config.Events = h.events
 	config.DrainTimeout = h.service.DrainTimeout
-	config.AvoidsOldTeam = h.hasSettingsForNewTeam(d)
+	config.AvoidsOldTeam = h.hasSettingsForNewTeam(d, config.Join)
 	if !d.Settings.Has(settings.For) {
 		config.For = cmp.Or(d.Last.Defaults.For, config.For)
 	}
@@ -88,6 +88,7 @@ func (h *runner) newPlan(d resume.Decision) (*plan, *Host) {
 
 // makePlan loads or trains the model, and prepares the node's configuration. digests are those of its files.
 func (h *runner) makePlan(ctx context.Context, d resume.Decision, digests loader.Digests) (*plan, error) {
+	d = h.checkHandOutTask(d)
 	p, out := h.newPlan(d)
 	aboutSettings := len(p.printed)
 	config, err := h.configOf(d)
@@ -106,6 +107,16 @@ func (h *runner) makePlan(ctx context.Context, d resume.Decision, digests loader
 
 // finishPlan derives what teammates get from a loaded model. out is the Host from newPlan.
 func (h *runner) finishPlan(ctx context.Context, p *plan, out *Host, own draft, wanted spec) error {
+	task := settings.TaskOf(own.Model.Card())
+	d, lapsed := withoutOtherTasks(p.Decision, task)
+	out.Terminal.Notes(lapsed)
+	p.Decision = d
+	p.Record = d.Record.WithScopes(d.Record.Scopes().ForTask(task))
+	wanted.Lend = d.Settings.Lend
+	wanted.SendRows = d.Settings.SendRows
+	if len(d.Settings.Join) > 0 && settings.ReadBeforeJoin(h.folder).Task.Differs(task) { // the file was overwritten
+		own.AvoidsOldTeam = true
+	}
 	if err := out.applyExportPolicy(ctx, &own, wanted); err != nil {
 		return err
 	}

@@ -73,6 +73,9 @@ func (h *runner) run(ctx context.Context, d resume.Decision) error {
 		undoJoin()
 		return err
 	}
+	if err := h.reviewConsents(ctx); err != nil {
+		return err
+	}
 	if err := h.owner.announce(ctx); err != nil {
 		return err
 	}
@@ -137,6 +140,10 @@ func (h *runner) start(ctx context.Context, p *plan) (err error) {
 	config := p.config
 	config.Port = h.port
 	config.Uploads = h.files
+	if scopes := p.Record.Scopes(); len(scopes) > 0 {
+		config.Audience = audienceOf(scopes)
+		config.OnTeamChange = h.askForReview
+	}
 	config.Setup = h.setup(ctx, config.Setup.Fixed)
 	if os.Getpid() == 1 || config.Token != nil {
 		config.Setup = server.Setup{Fixed: "This node runs in a container or uses a token file. Change its settings where it is started, such as in compose.yaml."}

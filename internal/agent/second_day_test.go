@@ -110,12 +110,14 @@ func TestDropFromInvitationAppliesToLaterUpload(t *testing.T) {
 	})
 }
 
-func TestUndroppedColumnWarningPrecedesJoin(t *testing.T) {
+func TestEmptyDropBesideALinkLiftsNothing(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, bo := newPerson(t, "ana"), newPerson(t, "bo").serve()
 		ana.serve(ana.write("a.csv", visits()), "--model=tree", "--drop=illness")
-		ana.serve(ana.write("b.csv", visits()), "--join", bo.link().String())
-		ana.has(ana.Terminal(), "(?s)illness is no longer dropped.*Joining")
+		ana.serve(ana.write("b.csv", visits()), "--drop=", "--join", bo.link().String())
+		if card := bo.cardOf(ana); card.Target == "" || card.Find("illness") >= 0 {
+			t.Errorf("bo has got %+v", card)
+		}
 	})
 }
 
@@ -221,11 +223,12 @@ func TestAChangeOnANearlyFullDiskLeavesTheNodeRunning(t *testing.T) {
 	})
 }
 
-func TestClearedDropIsReportedEvenIfNewTableLacksColumn(t *testing.T) {
+func TestDropOutlastsATableWithoutThatColumn(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana := newPerson(t, "ana")
 		ana.serve(ana.write("a.csv", visits()), "--model=tree", "--drop=illness")
-		ana.serve(ana.write("b.csv", plants(1))).shows(`the setting "drop" was for another table`)
+		ana.serve(ana.write("b.csv", plants(1)))
+		ana.serve(ana.write("c.csv", visits())).want(200, `"drop":["illness"]`, "GET /settings", "")
 	})
 }
 

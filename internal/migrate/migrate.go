@@ -32,6 +32,7 @@ var steps = []step{
 	{apply: keepConfigDrop, isPeeked: true},
 	{apply: inferScriptLines, isPeeked: true},
 	{apply: convertHiddenTest, isPeeked: true},
+	{apply: bindConsents},
 	{apply: keepForAnyone},
 	{apply: scopeLabels},
 	{apply: numberImageCopies},

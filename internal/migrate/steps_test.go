@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/cluster"
 	"caucus/cluster/ledger"
 	"caucus/cluster/state"
 	"caucus/internal/settings"
@@ -104,6 +105,13 @@ var stepCases = []struct {
 		edits: files{"../node/secret.json": fixture("0.3.0/state/nodes/ana/secret.json"), "../node/serve.yaml": "model: svm"},
 		read:  fromSettings(func(l *settings.Last) any { return len(l.Script.Lines) }),
 		want:  "1",
+	},
+	{
+		name: "a consent is bound to the team", fixture: "0.11.0/state/nodes/teacher",
+		read: fromSettings(func(l *settings.Last) any {
+			return []any{len(l.Scopes()), l.Scopes()[settings.HandOut].Team == string(cluster.TagOf(l.Token))}
+		}),
+		want: "[1 true]",
 	},
 	{
 		name: "a node alone is no script's", fixture: "0.3.0/state/nodes/ana",

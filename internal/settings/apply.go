@@ -39,7 +39,7 @@ type Result struct {
 //
 //   - An omitted setting stays, unless its table or model is replaced (scope.go).
 //   - An omitted restriction stays even then, and a stated Drop adds to the saved one.
-//   - A link to another team, or another table in the --config file, ends an omitted SendRows.
+//   - Another table in the --config file ends an omitted SendRows. For other tasks and teams, see consent.go.
 //   - Invitations and the user's other nodes only tighten.
 //   - A notebook saves and restores only the restrictions, and the weighting that was changed while the node ran.
 func Apply(stored Stored, c Change) Result {
@@ -59,7 +59,6 @@ func Apply(stored Stored, c Change) Result {
 	r := apply(Stored{Effective: before}, c)
 	call := r.Stored.Effective
 	lasting := Change{FrontEnd: c.FrontEnd, Typed: lasts(c.Typed).Merge(c.Typed.Only(Join)), Related: c.Related}
-	lasting.OtherTeam = c.OtherTeam
 	r.Stored = apply(stored, lasting).Stored
 	r.Stored.call = &call
 	return r
@@ -87,9 +86,10 @@ func apply(stored Stored, c Change) (r Result) {
 			r.Notes = append(r.Notes, turnedOffNote(k, "table or model"))
 		}
 	}
-	if scope := stored.sendingEndsWith(c, now); scope != "" {
+	keepsSending := now.SendRows && !given.Has(SendRows) && now.Source(SendRows) != FromFile
+	if keepsSending && stored.isTableEdited {
 		now = now.Merge(now.Only(SendRows).Reset())
-		r.Notes = append(r.Notes, turnedOffNote(SendRows, scope))
+		r.Notes = append(r.Notes, turnedOffNote(SendRows, "table"))
 	}
 	r.Kept = Stored{Effective: now}.Saved().Without(given.Keys()...).Where(now.IsOn)
 
@@ -112,19 +112,6 @@ func apply(stored Stored, c Change) (r Result) {
 		r.Settings.Listen = host + ":" // the node tries its last port, and another if that is busy
 	}
 	return r
-}
-
-// sendingEndsWith returns "team" or "table" if SendRows was set for another one, and else "".
-func (s Stored) sendingEndsWith(c Change, now Settings) string {
-	switch {
-	case !now.SendRows || c.Given().Has(SendRows):
-		return ""
-	case c.OtherTeam:
-		return "team"
-	case s.isTableEdited && now.Source(SendRows) != FromFile:
-		return "table"
-	}
-	return ""
 }
 
 // columns returns the names in the restrictions.

@@ -29,7 +29,6 @@ type Change struct {
 
 	// The caller finds these out, since that means reading files.
 	OtherTask bool       // the node may predict something else afterwards
-	OtherTeam bool       // a link may lead to another team
 	Related   []Settings // those of the user's other nodes with the same table or name; see OthersWithTable and RestrictionsByName
 }
 

@@ -22,10 +22,10 @@ func TaskOf(card ml.Card) Task {
 }
 
 // is reports whether both tasks are known to be the same.
-func (t Task) is(other Task) bool { return t.Target != "" && other.Target != "" && !t.differs(other) }
+func (t Task) is(other Task) bool { return t.Target != "" && other.Target != "" && !t.Differs(other) }
 
-// differs reports whether the tasks are known to differ. It also compares features, since many targets are called "class".
-func (t Task) differs(other Task) bool {
+// Differs reports whether the tasks are known to differ. It also compares features, since many targets are called "class".
+func (t Task) Differs(other Task) bool {
 	switch {
 	case t.Target != "" && other.Target != "" && ml.ColumnKey(t.Target) != ml.ColumnKey(other.Target):
 		return true
@@ -147,7 +147,7 @@ func (r Request) ChangesTask(l *Last) (certainly, perhaps bool) {
 	if old.Target == "" {
 		old = r.TaskOf(l.Effective, nil)
 	}
-	certainly = old.differs(wanted)
+	certainly = old.Differs(wanted)
 	return certainly, certainly || old.Target == "" && l.Effective.Data == "" || wanted.Target == "" && after.Data == ""
 }
 
@@ -157,6 +157,6 @@ func (r Request) adoptsTeamTask(l *Last) bool {
 	team := l.TeamTasks()
 	mistaken := l.Effective.HasFlowers() || !slices.ContainsFunc(team, l.Task.is)
 	after := r.Given.Over(l.Effective)
-	mayFit := func(t Task) bool { return t.Target != "" && !t.differs(r.TaskOf(after, l.TeamTargets())) }
+	mayFit := func(t Task) bool { return t.Target != "" && !t.Differs(r.TaskOf(after, l.TeamTargets())) }
 	return mistaken && !l.Labelled && !after.HasFlowers() && r.OtherTask(l) && slices.ContainsFunc(team, mayFit)
 }

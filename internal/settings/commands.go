@@ -50,7 +50,7 @@ func (l *Last) CalledBy(all []*Last) string {
 		case other.Folder == l.Folder || !s.agrees(other.Effective, Data):
 		case other.Effective.Text(model) != s.Text(model):
 			keys = append(keys, model)
-		case l.Task.differs(other.Task):
+		case l.Task.Differs(other.Task):
 			keys = append(keys, Label)
 		}
 	}

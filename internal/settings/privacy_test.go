@@ -133,34 +133,28 @@ func TestInterruptedStartKeepsOnlyWhatSharesLess(t *testing.T) {
 	}
 }
 
-func TestSendRowsLastsForOneTableAndTeam(t *testing.T) {
+func TestSendRowsLastsForOneTable(t *testing.T) {
 	t.Parallel()
 	const link = " --join=http://a:1"
 	for name, c := range map[string]struct {
-		line                 string
-		from                 settings.FrontEnd
-		otherTask, otherTeam bool
-		runs, isSaved        bool
+		line          string
+		from          settings.FrontEnd
+		otherTask     bool
+		runs, isSaved bool
 	}{
-		"a restart keeps it":                {runs: true, isSaved: true},
-		"another model keeps it":            {line: "--model=tree", runs: true, isSaved: true},
-		"a link to the same team keeps it":  {line: link, runs: true, isSaved: true},
-		"another table ends it":             {line: "--data=b.csv"},
-		"another sheet ends it":             {line: "--sheet=2026"},
-		"another target ends it":            {line: "--label=z", otherTask: true},
-		"another team ends it":              {line: link, otherTeam: true},
-		"another team in the web UI":        {line: link, from: settings.API, otherTeam: true},
-		"it is stated for another team":     {line: "--send-rows" + link, otherTeam: true, runs: true, isSaved: true},
-		"a notebook does not inherit it":    {from: settings.Notebook, isSaved: true},
-		"a notebook's other team ends it":   {line: link, from: settings.Notebook, otherTeam: true},
-		"a notebook states it for one call": {line: "--send-rows" + link, from: settings.Notebook, otherTeam: true, runs: true},
+		"a restart keeps it":               {runs: true, isSaved: true},
+		"another model keeps it":           {line: "--model=tree", runs: true, isSaved: true},
+		"a link to the same team keeps it": {line: link, runs: true, isSaved: true},
+		"another table ends it":            {line: "--data=b.csv"},
+		"another sheet ends it":            {line: "--sheet=2026"},
+		"another target ends it":           {line: "--label=z", otherTask: true},
+		"a notebook does not inherit it":   {from: settings.Notebook, isSaved: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			stored := settings.Apply(settings.Stored{}, command(t, "--data=a.csv --send-rows")).Stored
 			change := command(t, c.line)
 			change.FrontEnd = c.from
 			change.OtherTask = c.otherTask
-			change.OtherTeam = c.otherTeam
 			r := settings.Apply(stored, change)
 			if r.Settings.SendRows != c.runs || r.Stored.Effective.SendRows != c.isSaved {
 				t.Errorf("it runs with %v, and saves %v", r.Settings.SendRows, r.Stored.Effective.SendRows)

@@ -37,6 +37,7 @@ func (l *Last) readRecord(file string) {
 	l.Name = f.Name
 	l.KeepsName = f.KeepsName && state.CheckName(f.Name) == nil
 	l.Joining = f.Joining
+	l.scopes = f.Scopes
 	if f.Served != nil {
 		l.served = *f.Served
 	}

@@ -27,6 +27,9 @@ type Record struct {
 	Joining   []string // the links of a pending join
 
 	served time.Time // when "caucus serve" last saved it; zero if only notebooks have
+
+	scopes     Scopes // of the saved consents
+	callScopes Scopes // of those in Stored.call
 }
 
 // found is the content of foundFile: facts that the node derived at its start, as opposed to settings that the user typed.
@@ -44,6 +47,7 @@ type found struct {
 	Sources map[Key]Source `json:"sources,omitempty"`
 	Served  *time.Time     `json:"served,omitempty"` // in place of the modification time of lastFile, if "caucus serve" did not write that
 	Joining []string       `json:"joining,omitempty"`
+	Scopes  Scopes         `json:"scopes,omitempty"`
 }
 
 // Write saves the record. A crash must not leave one file old and the other new. So Write first puts everything into
@@ -107,6 +111,7 @@ func (r Record) encode() found {
 		Ended:     r.ended.texts(),
 		Sources:   map[Key]Source{},
 		Joining:   r.Joining,
+		Scopes:    r.scopes,
 	}
 	for _, k := range saved.Keys() {
 		f.Sources[k] = saved.Source(k)

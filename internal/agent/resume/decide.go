@@ -20,11 +20,10 @@ type Decision struct {
 	Record settings.Record // what it saves
 }
 
-// Decide applies a change to a node. It adds what settings.Apply leaves out: the working directory, and a pending join.
-// folder is nil for a command that starts no node.
+// Decide applies a change to a node. It adds what settings.Apply leaves out: the working directory, a pending join,
+// and the scopes of consents. folder is nil for a command that starts no node.
 func Decide(folder *state.Folder, last *settings.Last, c settings.Change) Decision {
 	given := c.Given()
-	c.OtherTeam = mayLeadAway(folder, given.Join)
 	d := Decision{Result: settings.Apply(last.Stored, c.Absolute()), Change: c, Last: last, Record: last.Record}
 	d.Notes = slices.Concat(last.Notes, d.Notes)
 	d.Record.Stored = d.Stored
@@ -32,11 +31,12 @@ func Decide(folder *state.Folder, last *settings.Last, c settings.Change) Decisi
 	switch {
 	case !given.Has(settings.Join) && len(last.Joining) > 0:
 		d.Settings.Join = last.Joining
-	case IsInTeamOf(folder, given.Join):
+	case staysInTeam(folder, given.Join, d.Settings):
 		d.Record.Joining = nil
 	default:
 		d.Record.Joining = given.Join
 	}
+	d.Record = d.Record.Rescoped(last, c, d.Settings)
 	return d
 }
 
@@ -46,19 +46,21 @@ func IsInTeamOf(folder *state.Folder, links []string) bool {
 	return folder != nil && cluster.HasMembers(folder) && !slices.ContainsFunc(found, cluster.Finder{Folder: folder}.IsForeign)
 }
 
-// mayLeadAway reports whether links may take a node to another team. An address without a token may.
-func mayLeadAway(folder *state.Folder, links []string) bool {
+// staysInTeam is IsInTeamOf, and rules out an address without a token: that may belong to any team, unless a token file
+// says which.
+func staysInTeam(folder *state.Folder, links []string, s settings.Settings) bool {
 	found, _ := identity.FindLinks(strings.Join(links, ",")) // the start reports an invalid link
-	return len(found) > 0 && (folder == nil || !cluster.Finder{Folder: folder}.IsRejoining(found))
+	isBare := func(link identity.Link) bool { return link.Token == nil && s.TokenFile == "" }
+	return IsInTeamOf(folder, links) && !slices.ContainsFunc(found, isBare)
 }
 
 // CancelJoin returns the node without its pending join if a change cancels that: with --join=, or with a link to the team
 // that the node is still in.
 func CancelJoin(folder *state.Folder, last *settings.Last, c settings.Change) *settings.Last {
 	given := c.Given()
-	isPending := len(last.Joining) > 0 && !IsInTeamOf(folder, last.Joining)
-	staysInTeam := len(given.Join) == 0 || IsInTeamOf(folder, given.Join)
-	if !isPending || !given.Has(settings.Join) || !staysInTeam {
+	isPending := len(last.Joining) > 0 && !staysInTeam(folder, last.Joining, given)
+	stays := len(given.Join) == 0 || staysInTeam(folder, given.Join, given)
+	if !isPending || !given.Has(settings.Join) || !stays {
 		return last
 	}
 	before := last.WithoutJoin()

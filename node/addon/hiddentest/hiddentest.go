@@ -50,6 +50,8 @@ type Config struct {
 	State   State    // the competition state that Test and Offered belong to
 	Gate    *Gate    // holds back the table and the test's rows until State is saved to disk
 	Edits   string   // see Impact.Edits
+
+	MayHandOut func() bool // reports whether Offered is meant for the node's current team; nil means yes
 }
 
 // A Contest runs this node's part in a Kaggle-style competition, as the hidden test's owner (the organiser) or as a participant.
@@ -164,6 +166,10 @@ func (c *Contest) send(w io.Writer) error {
 func (c *Contest) seal() ([]byte, error) {
 	c.sealing.Lock()
 	defer c.sealing.Unlock()
+	token, _ := c.team.Folder.Token() // before the check, or it could be the next team's
+	if c.MayHandOut != nil && !c.MayHandOut() {
+		return nil, errors.New("this node's table is meant for another team")
+	}
 	if c.sealed == nil {
 		if err := c.Offered.noteSent(c.team.Folder); err != nil {
 			c.team.Log.Warn("the table is not handed out", "error", err)
@@ -175,7 +181,7 @@ func (c *Contest) seal() ([]byte, error) {
 			return nil, err
 		}
 	}
-	if token, _ := c.team.Folder.Token(); c.sealed == nil || token != c.token {
+	if c.sealed == nil || token != c.token {
 		table := *c.Offered
 		table.Keeper, table.KeeperName = c.team.Folder.Key().ID(), c.team.Folder.Name()
 		c.sealed, c.token = table.seal(token), token
