@@ -78,6 +78,9 @@ func apply(stored Stored, c Change) (r Result) {
 	if !given.Has(Drop) {
 		now = now.Without(Drop).Merge(stored.keptDrop(given))
 	}
+	if stored.endsNoPersons(now, given, c) {
+		now = now.Without(Person)
+	}
 	r.Notes = endedNotes(earlier, now)
 	if c.OtherTask {
 		shared := now.sharedForTask(given)

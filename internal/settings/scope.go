@@ -56,6 +56,15 @@ func (s Settings) ends(earlier Settings) (ended []Key) {
 	return ended
 }
 
+// endsNoPersons reports whether an omitted "--person none" was said of other rows. A notebook may have new ones in each call.
+func (s Stored) endsNoPersons(now, given Settings, c Change) bool {
+	if !now.hasNoPersons() || given.Has(Person) || now.Source(Person) == FromFile {
+		return false
+	}
+	isOtherTable := given.changes(s.Effective, Data) || given.changes(s.Effective, Sheet) || s.isTableEdited
+	return isOtherTable || c.OtherTask || c.FrontEnd == Notebook
+}
+
 // endsWithModel returns the earlier settings that end if s takes its model from k.
 func (s Settings) endsWithModel(earlier Settings, k Key) (ended []Key) {
 	if !s.agrees(earlier, k) {
