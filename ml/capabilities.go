@@ -12,9 +12,6 @@ type BuiltIn interface {
 	Model
 	// Facts returns its diagnostics, or nil.
 	Facts() *Facts
-	// IsAutocorrelated reports whether consecutive training rows are so alike that its score may be optimistic. It is
-	// false for a lent copy, and for a table that was split by date or by person.
-	IsAutocorrelated() bool
 	// MadeOf names the parts of a blend of algorithms. It is empty for a single algorithm.
 	MadeOf() string
 	// DistinctRows returns how many training rows it recognises.

@@ -31,6 +31,9 @@ var (
 	}
 )
 
+// IsBirthday reports whether a column's name means a date of birth, which does not say when a row was recorded.
+func IsBirthday(column string) bool { return birthName.MatchString(ColumnKey(column)) }
+
 // FindPeriod looks for two columns whose names differ only in the unit, such as year and month, or YrSold and MoSold.
 // Birthdays do not count, and neither do durations such as 3 years and 0 months.
 func FindPeriod(columns []Column) (Period, bool) {

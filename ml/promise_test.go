@@ -120,10 +120,13 @@ func TestTimeBasedSplitDetectsDrift(t *testing.T) {
 		}
 		m := reloaded(t, fitted(t, sales(1), kind))
 		card := m.Card()
-		for _, i := range []int{100, 220, 260} {
+		if most := card.ErrorBoundFor(ml.Row{{}, ml.Text(day(100)), ml.Number(0)}); most != card.Number.Most {
+			t.Errorf("%s widens its interval within the training period, to %.1f", kind, most)
+		}
+		for _, i := range []int{220, 260, 300} {
 			row := ml.Row{{}, ml.Text(day(i)), ml.Number(0)}
 			off, most := math.Abs(ask(t, m, row)[0].Number-float64(i)), card.ErrorBoundFor(row)
-			if off > 1.1*most || most > 3*off+5 {
+			if off > 1.1*most || most > 3*off+10 {
 				t.Errorf("%s on day %d is off by %.1f, and says at most %.1f", kind, i, off, most)
 			}
 		}

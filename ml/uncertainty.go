@@ -14,6 +14,7 @@ type Later struct {
 	Accuracy float64 `json:"accuracy,omitempty" description:"accuracy on the newest rows, from 0 to 1"`
 	Error    float64 `json:"error,omitempty" description:"regression: MAE on the newest rows"`
 	Most     float64 `json:"most,omitempty" description:"regression: 90th percentile of the absolute error there"`
+	Trend    float64 `json:"trend,omitempty" description:"regression: how far the mean target moves in so many days"`
 }
 
 // ErrorBoundFor returns the 90 % error bound of the prediction for row, or 0 if it is unknown. Beyond the tested forecast
@@ -24,13 +25,15 @@ func (c *Card) ErrorBoundFor(row Row) float64 {
 	}
 	if days := c.daysAhead(row); days > 0 {
 		ahead := days / (0.9 * c.Later.Days) // if errors grow linearly, Later.Most (90th percentile) is the error at 0.9 × Days
-		return max(c.Number.Most, c.Later.Most*min(max(1, ahead), 1000))
+		beyond := min(max(0, ahead-1), 1000)
+		growth := max(c.Later.Most, c.Later.Trend) // a model that followed the trend in the test stops where it clips its inputs
+		return max(c.Number.Most, c.Later.Most+beyond*growth)
 	}
 	return c.Number.Most
 }
 
 // daysAhead returns how many days row lies after the newest training row. The result is not positive if the date is
-// unknown, or if the model is no worse on later dates.
+// unknown, or without Later.
 func (c *Card) daysAhead(row Row) float64 {
 	if c.Later == nil {
 		return 0
@@ -89,5 +92,9 @@ func Wilson(share, n float64) (low, high float64) {
 
 // IsValid reports whether all figures of l, which may be nil, are in range.
 func (l *Later) IsValid() bool {
-	return l == nil || l.Days > 0 && min(l.Accuracy, l.Most) >= 0 && l.Accuracy <= 1 && max(l.Error, l.Most, math.Abs(l.Until)) < maxNumber
+	if l == nil {
+		return true
+	}
+	isFinite := max(l.Error, l.Most, l.Trend, math.Abs(l.Until)) < maxNumber
+	return isFinite && l.Days > 0 && min(l.Accuracy, l.Most) >= 0 && l.Accuracy <= 1
 }

@@ -33,7 +33,7 @@ func testIntervalCoversTrendAtFutureDates(t *simulation.T) {
 		t.Fatal(err)
 	}
 	n := run(t, t.TempDir(), node.Config{Name: "ana", Model: model, Table: table})
-	if m := n.Members(t.Context()).Members[0]; m.Later == nil || m.Later.Error < 3*m.Error {
+	if m := n.Members(t.Context()).Members[0]; m.Later == nil || m.Later.Trend < 3*m.Error {
 		t.Errorf("it is off by %v, and for later dates: %+v", m.Error, m.Later)
 	}
 	for i, widest := range map[int]float64{30: 15, 80: 100, 95: 200} {

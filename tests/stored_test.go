@@ -292,10 +292,10 @@ func TestStoredCardOfAnUnfitModel(t *testing.T) {
 	}
 }
 
-func TestStoredModelKeepsItsRowOrderWarning(t *testing.T) {
+func TestStoredModelOfATimeSeriesHasRandomFolds(t *testing.T) {
 	file := must(os.ReadFile(format10.path("autocorrelated.caucus")))
-	if !must(train.Load(bytes.NewReader(file))).IsAutocorrelated() {
-		t.Error("the warning is lost")
+	if card := must(train.Load(bytes.NewReader(file))).Card(); card.ConsecutiveFolds || card.Tested == 0 {
+		t.Errorf("its card is %+v", card)
 	}
 }
 

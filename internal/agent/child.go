@@ -22,6 +22,9 @@ import (
 	"caucus/internal/terminal"
 	"caucus/internal/terminal/describe"
 	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/table"
+	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/note"
@@ -50,6 +53,7 @@ type childStarted struct {
 	InSample   string `json:"in_sample,omitempty"` // what follows from --send-rows, if rows are sent
 
 	Units []int32 `json:"units,omitempty"` // the group of each row, for grouped cross-validation
+	Folds [][]int `json:"folds,omitempty"` // the rows of each fold if they are in time order, as indexes into those sent
 
 	Name       string   `json:"name"`
 	LeftBehind []string `json:"left_behind,omitempty"` // stopped notebook nodes with teammates, which the user may want to resume
@@ -270,6 +274,7 @@ func (n *notebook) announce(ctx context.Context) error {
 	}
 	if n.parent.heldOut != nil && p.config.Table != nil {
 		started.Units = p.config.Table.Units
+		started.Folds = consecutiveFolds(ctx, p.config.Table)
 	}
 	if p.config.NotLent != nil {
 		started.NotLent = p.config.NotLent.Error()
@@ -281,6 +286,18 @@ func (n *notebook) announce(ctx context.Context) error {
 		started.InSample = p.config.SampleDisclosure()
 	}
 	return json.NewEncoder(terminal.Data(os.Stdout)).Encode(started)
+}
+
+// consecutiveFolds returns childStarted.Folds, or nil for random folds.
+func consecutiveFolds(ctx context.Context, t *dataset.Dataset) (folds [][]int) {
+	order := train.FindTimeOrder(ctx, t)
+	if order == nil {
+		return nil
+	}
+	for _, fold := range order.Folds() {
+		folds = append(folds, table.Pick(t.InFile, fold))
+	}
+	return folds
 }
 
 func (n *notebook) startNotes(team api.Members) (notes []string) {

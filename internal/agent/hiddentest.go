@@ -158,11 +158,14 @@ func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model spec, 
 		if newest, _, _ := whole.Newest(); newest == nil {
 			return nil
 		}
+		dates, _ := whole.Dates()
+		if order := train.FindTimeOrder(ctx, whole); order != nil && order.FollowsDates {
+			return dates
+		}
 		trial, err := h.Loader().FitModel(ctx, whole, model.Settings, train.Options{})
 		if err != nil || trial.Card().Later == nil { // ignore err: fitting the real model will report it
 			return nil
 		}
-		dates, _ := whole.Dates()
 		return dates
 	}
 	return h.changeContest(old, testSettings, model)

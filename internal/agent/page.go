@@ -115,7 +115,6 @@ func (h *runner) setPlan(p *plan) {
 		Unnamed:      c.DisplayName != p.Stored.Saved().Name && h.isDefaultName(c.DisplayName),
 		Command:      p.command(),
 		About:        describe.About(c.Model.Card(), c.Model, p.leftOut()),
-		RowOrder:     describe.RowOrder(c.Model),
 		Notes:        append([]string{}, noted.Notes...),
 		NoteDetails:  noted.NoteDetails,
 		Kinds:        describe.Kinds(),

@@ -64,6 +64,7 @@ type Dataset struct {
 
 	cells  []*table.Column // the values of each entry of Columns
 	form   table.Form      // the format of a numeric target in the file
+	whole  *features       // the features before Options.Ignore was applied; nil without that
 	hashes []uint64        // hash of each row in the file, without the dropped columns; see Keys
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"caucus/internal/phrase"
+	"caucus/ml"
 	"caucus/ml/table"
 )
 
@@ -35,6 +36,9 @@ func (f *file) ignore(t *Dataset, ignored map[*table.Column]bool) error {
 		f.note("None of the selected features is in this table, so the model uses all columns.") // no error: the teammate may have edited the file
 		return nil
 	}
+	if len(ignored) > 0 {
+		t.whole = &features{slices.Clone(t.Columns), slices.Clone(t.cells)}
+	}
 	for j, c := range slices.Backward(t.cells) {
 		if ignored[c] {
 			t.Ignored = append(t.Ignored, c.Name)
@@ -46,6 +50,22 @@ func (f *file) ignore(t *Dataset, ignored map[*table.Column]bool) error {
 		f.note("The model ignores %s.", phrase.And(t.Ignored, 12))
 	}
 	return nil
+}
+
+type features struct {
+	columns []ml.Column
+	cells   []*table.Column
+}
+
+// WithIgnored returns t as it would be without Options.Ignore.
+func (t *Dataset) WithIgnored() *Dataset {
+	if t.whole == nil {
+		return t
+	}
+	whole := *t
+	whole.Columns = t.whole.columns
+	whole.cells = t.whole.cells
+	return &whole
 }
 
 // FeatureNames returns the names of t.Columns as the file spells them.

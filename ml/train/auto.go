@@ -74,8 +74,8 @@ type ensembleSearch struct {
 	fits, done int                // planned and finished fits, for reporting progress
 }
 
-func newEnsembleSearch(d algorithms.Data, o algorithms.Options) *ensembleSearch {
-	c := &ensembleSearch{data: d, folds: newFolds(d, o.Seed), candidates: candidates(d, o), progress: o.Progress}
+func newEnsembleSearch(d algorithms.Data, folds [][]int, o algorithms.Options) *ensembleSearch {
+	c := &ensembleSearch{data: d, folds: folds, candidates: candidates(d, o), progress: o.Progress}
 	if len(d.X) > forestRows && len(c.folds) == 1 {
 		c.boostLonger()
 	}
@@ -103,7 +103,7 @@ func (c *ensembleSearch) boostLonger() {
 
 // fitAuto fits and evaluates the ensemble.
 func (m *Model) fitAuto(ctx context.Context, d algorithms.Data, later *timeSplit, importance *permutationTest, o algorithms.Options) error {
-	c := newEnsembleSearch(d, o)
+	c := newEnsembleSearch(d, foldsFor(d, m.order, o.Seed), o)
 	h, err := c.run(ctx)
 	if err != nil {
 		return err

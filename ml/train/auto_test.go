@@ -21,7 +21,8 @@ func noisyTexts(rows int) algorithms.Data {
 
 func TestOnlyLargeTablesStopEarly(t *testing.T) {
 	for rows, want := range map[int]bool{forestRows: false, forestRows + 1: true} {
-		for _, k := range newEnsembleSearch(noisyTexts(rows), algorithms.Options{}).candidates {
+		d := noisyTexts(rows)
+		for _, k := range newEnsembleSearch(d, newFolds(d, 0), algorithms.Options{}).candidates {
 			if stops := k.options.Validation.X != nil; k.Kind == "boost" && stops != want {
 				t.Errorf("%d rows: early stopping is %t", rows, stops)
 			}
@@ -30,7 +31,8 @@ func TestOnlyLargeTablesStopEarly(t *testing.T) {
 }
 
 func TestARefitKeepsTheStoppingPoint(t *testing.T) {
-	c := newEnsembleSearch(noisyTexts(1000), algorithms.Options{})
+	d := noisyTexts(1000)
+	c := newEnsembleSearch(d, newFolds(d, 0), algorithms.Options{})
 	c.folds = c.folds[:1]
 	c.boostLonger()
 	c.candidates = c.candidates[1:2] // only boost

@@ -114,9 +114,8 @@ func countUnits(d algorithms.Data, rows []int) int {
 // only in part: it gets fewer folds, with about enoughRows rows in total, or minUnits groups if that is more.
 func newFolds(d algorithms.Data, seed uint64) [][]int {
 	byLabel := unitsByLabel(d, seed)
-	n, units := len(d.X), slices.Concat(byLabel...)
-	all := min(max(5, (n+enoughRows-1)/enoughRows), len(units))
-	folds := make([][]int, min(all, max(all*enoughRows/n, (all*minUnits+len(units)-1)/len(units))))
+	all, tested := countFolds(len(d.X), len(slices.Concat(byLabel...)))
+	folds := make([][]int, tested)
 	dealt := 0
 	for _, ofLabel := range byLabel {
 		indexes := make([]int, len(ofLabel)) // the fold of each unit
@@ -135,8 +134,19 @@ func newFolds(d algorithms.Data, seed uint64) [][]int {
 	for k := range folds {
 		folds[k] = wholeUnits(d, folds[k])
 	}
-	const heavy, minRows = 3_000_000, 1000 // when each fit takes seconds, use fewer folds
-	if n*len(d.Categories) > heavy/max(1, d.Labels) {
+	return fewerIfHeavy(d, folds)
+}
+
+// countFolds returns into how many folds a table is cut, and how many of them are tested.
+func countFolds(rows, units int) (all, tested int) {
+	all = min(max(foldCount, (rows+enoughRows-1)/enoughRows), units)
+	return all, min(all, max(all*enoughRows/rows, (all*minUnits+units-1)/units))
+}
+
+// fewerIfHeavy returns only the first folds if each fit on d takes seconds.
+func fewerIfHeavy(d algorithms.Data, folds [][]int) [][]int {
+	const heavy, minRows = 3_000_000, 1000
+	if len(d.X)*len(d.Categories) > heavy/max(1, d.Labels) {
 		return folds[:min(len(folds), 1+(minRows-1)/len(folds[0]))]
 	}
 	return folds

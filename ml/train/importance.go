@@ -53,7 +53,7 @@ func (r *permutationTest) try(c algorithms.Classifier, unseen algorithms.Data) {
 	others := only(r.sample, rand.New(rand.NewPCG(uint64(len(r.errors)), 0)).Perm(len(r.sample.X)))
 	for k, column := range r.tried {
 		x, words := make([][]float64, len(d.X)), d.Words
-		inputs := r.inputs(column)
+		inputs := inputsOf(r.columns, []int{column})
 		for i := range x {
 			x[i] = slices.Clone(d.X[i])
 			for _, j := range inputs {
@@ -67,10 +67,10 @@ func (r *permutationTest) try(c algorithms.Classifier, unseen algorithms.Data) {
 	}
 }
 
-// inputs returns the positions that the given columns occupy in an encoded row.
-func (r *permutationTest) inputs(columns ...int) (indexes []int) {
+// inputsOf returns the positions that some columns occupy in an encoded row of all.
+func inputsOf(all []ml.Column, columns []int) (indexes []int) {
 	next := 0
-	for j, c := range r.columns {
+	for j, c := range all {
 		for range c.Inputs() {
 			if slices.Contains(columns, j) {
 				indexes = append(indexes, next)
@@ -160,7 +160,7 @@ func (r *permutationTest) leaksTarget(ctx context.Context, few []int) (alone flo
 // lead is the share of the constant baseline's error that this model avoids. A model drops out as soon as it cannot
 // reach the score least.
 func (r *permutationTest) scoreWith(ctx context.Context, columns []int, least float64) (score, lead float64) {
-	d := onlyInputs(r.sample, r.inputs(columns...))
+	d := onlyInputs(r.sample, inputsOf(r.columns, columns))
 	errorsOf, folds := errorsOf, newFolds(d, 0)
 	if d.Numbers != nil {
 		errorsOf = squaredErrors

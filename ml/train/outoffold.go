@@ -36,17 +36,15 @@ func CrossValPredict(ctx context.Context, t *dataset.Dataset, m ml.Model, blur f
 	if blur == nil && IsFittedOn(m, t) {
 		return OutOfFold{Rows: f.outOfFold.rows, Answers: f.calibration.predictions(t, f.outOfFold.answers)}, nil
 	}
-	keys := keysIfLarge(t)
-	encoder, sample := ml.NewEncoder(t.Columns), lowestKeys(sampleOf(t.Len(), t.Len()), keys, 5*enoughRows)
-	d := encode(encoder, t, sample)
-	d.Keys = table.Pick(keys, sample)
+	encoder := ml.NewEncoder(t.Columns)
+	sample, d, folds := validationSample(t, encoder, timeOrderOf(ctx, t, m))
 	ours := f != nil && len(f.card.Labels) == d.Labels
 	if !ours {
 		f = Untuned
 	}
 	fitterOf := func(int) fitter { return f.refit }
 	if !ours && d.Labels != 1 { // on some tables, the default mix is far worse than Auto
-		search := newEnsembleSearch(d, algorithms.Options{})
+		search := newEnsembleSearch(d, folds, algorithms.Options{})
 		if _, err := search.run(ctx); err != nil {
 			return OutOfFold{}, err
 		}
@@ -54,7 +52,7 @@ func CrossValPredict(ctx context.Context, t *dataset.Dataset, m ml.Model, blur f
 	}
 	var held []int
 	var answers, blurred [][]float64
-	for i, fold := range newFolds(d, 0) {
+	for i, fold := range folds {
 		predict := fitOrBaseline(ctx, without(d, fold), fitterOf(i))
 		asked := only(d, fold)
 		held, answers = append(held, fold...), append(answers, predict(asked)...)
@@ -73,12 +71,69 @@ func CrossValPredict(ctx context.Context, t *dataset.Dataset, m ml.Model, blur f
 	return OutOfFold{table.Pick(sample, held), c.predictions(t, answers), c.predictions(t, blurred)}, nil
 }
 
+// timeOrderOf returns the result of FindTimeOrder, which m has if it was fitted on t.
+func timeOrderOf(ctx context.Context, t *dataset.Dataset, m ml.Model) *TimeOrder {
+	if IsFittedOn(m, t) {
+		return m.(*Model).order
+	}
+	return FindTimeOrder(ctx, t)
+}
+
+// validationSample returns the rows of t that CrossValPredict uses, their encoding, and the test rows of each fold as indexes
+// into that. The sample of a large table has the rows that New would test.
+func validationSample(t *dataset.Dataset, encoder *ml.Encoder, order *TimeOrder) (sample []int, d algorithms.Data, folds [][]int) {
+	keys := keysIfLarge(t)
+	sample = lowestKeys(sampleOf(t.Len(), t.Len()), keys, foldCount*enoughRows)
+	if order == nil {
+		d = encode(encoder, t, sample)
+		d.Keys = table.Pick(keys, sample)
+		return sample, d, newFolds(d, 0)
+	}
+	folds = order.testFolds()
+	sample = append(sample, slices.Concat(folds...)...)
+	slices.Sort(sample)
+	sample = slices.Compact(sample)
+	for _, fold := range folds {
+		for k, row := range fold {
+			fold[k], _ = slices.BinarySearch(sample, row)
+		}
+	}
+	d = encode(encoder, t, sample)
+	return sample, d, fewerIfHeavy(d, folds)
+}
+
 // HoldOut predicts some rows of t with models like m that are fitted without them, and without the rows that must be
 // held out together with them. m must be fitted on t. Each fit lacks at most about a fifth of the table.
 func HoldOut(ctx context.Context, t *dataset.Dataset, m ml.Model, rows []int) (map[int]ml.Prediction, error) {
 	f := m.(*Model)
 	d := encode(ml.NewEncoder(t.Columns), t, sampleOf(t.Len(), t.Len()))
-	folds := make([][]int, 1+5*(len(wholeUnits(d, rows))-1)/t.Len())
+	isAsked := make([]bool, t.Len())
+	for _, row := range rows {
+		isAsked[row] = true
+	}
+	predictions := map[int]ml.Prediction{}
+	for _, heldOut := range foldsWith(d, f.order, rows) {
+		fold := slices.DeleteFunc(slices.Clone(heldOut), func(row int) bool { return !isAsked[row] })
+		if len(fold) == 0 {
+			continue
+		}
+		answers := fitOrBaseline(ctx, without(d, heldOut), f.refit)(only(d, fold))
+		if ctx.Err() != nil {
+			return nil, ctx.Err()
+		}
+		for k, p := range f.calibration.predictions(t, answers) {
+			predictions[fold[k]] = p
+		}
+	}
+	return predictions, nil
+}
+
+// foldsWith returns folds that have the given rows, and all that must be held out with them. order may be nil.
+func foldsWith(d algorithms.Data, order *TimeOrder, rows []int) [][]int {
+	if order != nil {
+		return order.Folds()
+	}
+	folds := make([][]int, 1+foldCount*(len(wholeUnits(d, rows))-1)/len(d.X))
 	foldOf := map[int]int{} // by unit
 	for _, row := range rows {
 		unit := row
@@ -90,17 +145,10 @@ func HoldOut(ctx context.Context, t *dataset.Dataset, m ml.Model, rows []int) (m
 		}
 		folds[foldOf[unit]] = append(folds[foldOf[unit]], row)
 	}
-	predictions := map[int]ml.Prediction{}
-	for _, fold := range folds[:min(len(folds), len(foldOf))] {
-		answers := fitOrBaseline(ctx, without(d, wholeUnits(d, fold)), f.refit)(only(d, fold))
-		if ctx.Err() != nil {
-			return nil, ctx.Err()
-		}
-		for k, p := range f.calibration.predictions(t, answers) {
-			predictions[fold[k]] = p
-		}
+	for k := range folds {
+		folds[k] = wholeUnits(d, folds[k])
 	}
-	return predictions, nil
+	return folds
 }
 
 // blurRows replaces each row k of d by row(k), unless that cannot be encoded.

@@ -41,8 +41,7 @@ type modelFile[Card, Classifier any] struct {
 	Vocabulary  []string    `json:"vocabulary,omitempty"`
 	Classifier  Classifier  `json:"classifier"`
 
-	Autocorrelated bool        `json:"autocorrelated,omitempty"`
-	Spelling       ml.Spelling `json:"spelling,omitzero"`
+	Spelling ml.Spelling `json:"spelling,omitzero"`
 }
 
 // KeepsRows reports whether the rows that the model was fitted on can be read from its file. A file cannot lie about
@@ -54,7 +53,6 @@ func (m *Model) KeepsRows() bool { return algorithms.KeepsRows(m.card.Kind) && l
 func (m *Model) WithoutFingerprints() *Model {
 	other := *m
 	other.trained, other.card = nil, m.card.Rounded()
-	other.autocorrelated = false
 	other.card.Spelling = ml.Spelling{}
 	return &other
 }
@@ -65,15 +63,14 @@ func (m *Model) SaveCopy(w io.Writer) error { return m.WithoutFingerprints().Sav
 // Save writes the model as a file that Load reads.
 func (m *Model) Save(w io.Writer) error {
 	f := modelFile[ml.Card, algorithms.Classifier]{
-		Format:         fileFormat,
-		Version:        modelfile.Format,
-		Card:           m.card,
-		Calibration:    m.calibration,
-		Trained:        m.trained,
-		Vocabulary:     m.classifier.Vocabulary,
-		Classifier:     m.classifier.Classifier,
-		Autocorrelated: m.autocorrelated,
-		Spelling:       m.card.Spelling,
+		Format:      fileFormat,
+		Version:     modelfile.Format,
+		Card:        m.card,
+		Calibration: m.calibration,
+		Trained:     m.trained,
+		Vocabulary:  m.classifier.Vocabulary,
+		Classifier:  m.classifier.Classifier,
+		Spelling:    m.card.Spelling,
 	}
 	b, err := json.Marshal(f)
 	if err != nil {
@@ -121,7 +118,6 @@ func Load(r io.Reader) (*Model, error) {
 		return nil, err
 	}
 	m := &Model{card: card, encoder: ml.NewEncoder(card.Columns), classifier: newWithWords(classifier, f.Vocabulary), calibration: f.Calibration, trained: f.Trained}
-	m.autocorrelated = f.Autocorrelated
 	if err := m.check(); err != nil {
 		return nil, fmt.Errorf("the model file is damaged: %w", err)
 	}

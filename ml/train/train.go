@@ -48,11 +48,10 @@ type Model struct {
 	calibration calibration
 	trained     []uint32 // fingerprints of the rows that it was fitted on, sorted
 
-	autocorrelated bool
-
 	// The following fields are not saved in the model file.
 	params    map[string]float64            // the hyperparameters, for refitting
 	table     weak.Pointer[dataset.Dataset] // the training data
+	order     *TimeOrder                    // of the training data; nil if its folds are random
 	outOfFold outOfFold                     // the predictions behind the card's scores
 	isSmall   bool                          // see ml.Properties
 	facts     *ml.Facts                     // diagnostics with all columns suspected of target leakage; card.Facts has room for only a few
@@ -91,9 +90,6 @@ func (m *Model) hasSmallTable() bool {
 // card does.
 func (m *Model) Facts() *ml.Facts { return cmp.Or(m.facts, m.card.Facts) }
 
-// IsAutocorrelated implements ml.BuiltIn.
-func (m *Model) IsAutocorrelated() bool { return m.autocorrelated }
-
 // With veryLarge rows or more, the model from cross-validation is kept. Refitting it with the held-out rows would add little.
 const veryLarge = 500_000
 
@@ -112,9 +108,8 @@ func New(ctx context.Context, t *dataset.Dataset, o Options) (*Model, error) {
 	m.trained = fingerprints(data)
 	later := newTimeSplit(t)
 	importance := newPermutationTest(t, data)
-	if later.rows == nil && t.Persons == nil {
-		m.autocorrelated = isAutocorrelated(ctx, data, importance.inputs(importance.tried...))
-	}
+	m.order = FindTimeOrder(ctx, t)
+	m.card.ConsecutiveFolds = m.order != nil
 	if len(data.X) >= veryLarge {
 		debug.FreeOSMemory() // the table is not needed any more
 	}
@@ -153,7 +148,7 @@ func (o Options) check() error {
 // fitKind cross-validates and fits a single algorithm, such as a random forest. It uses the same folds as the Auto kind.
 func (m *Model) fitKind(ctx context.Context, data algorithms.Data, later *timeSplit, importance *permutationTest, o algorithms.Options) (err error) {
 	later.run(ctx, data, func(d algorithms.Data) (algorithms.Classifier, error) { return fitClassifier(ctx, m.card.Kind, d, o) })
-	once, folds := len(data.X) >= veryLarge, newFolds(data, o.Seed)
+	once, folds := len(data.X) >= veryLarge, foldsFor(data, m.order, o.Seed)
 	m.outOfFold.rows = slices.Concat(folds...)
 	m.card.Tested = countUnits(data, m.outOfFold.rows)
 	truth := only(data, m.outOfFold.rows)

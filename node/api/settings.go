@@ -66,7 +66,6 @@ type Setup struct {
 
 	Values     []SettingValue `json:"values,omitempty" description:"the settings as flags, with their sources"`
 	NotDropped []string       `json:"not_dropped,omitempty" description:"the names in drop that the table lacks"`
-	RowOrder   string         `json:"row_order,omitempty" description:"the warning in about that consecutive rows are alike"`
 }
 
 // A SettingValue is one line of "caucus set".

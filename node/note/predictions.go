@@ -39,7 +39,7 @@ var (
 	Extrapolation = warning("extrapolation", "{{.column}} {{.value}} is outside the training range of {{.member}}, "+
 		"which has the most weight. This extrapolation may be far off").public()
 	AfterTraining = warning("after_training",
-		"the date is after the training period of {{.member}}, whose model is much worse on later dates").public()
+		"the date is after the training period of {{.member}}, whose error grows with time").public()
 	IgnoredThreshold = warning("threshold_ignored", "threshold is ignored: {{.reason}}").public()
 )
 

@@ -5,7 +5,6 @@ var redacted = map[string]string{
 	IgnoredThreshold.Code: "threshold is ignored",
 	NoNumber.Code:         "the target of some rows is not a number",
 	UnknownAnswer.Code:    "no model knows the true class of some rows",
-	LaterDates.Code:       "these folds are random. In a time-based split, {{.member}} scores worse",
 	PartOfRows.Code:       "the ensemble's score includes {{.member}} on only some of its rows",
 	MissingVotes.Code:     "some members did not vote on all rows",
 	WithoutTarget.Code:    "skipped the rows without a target",

@@ -37,13 +37,10 @@ var (
 	UnknownAnswer = warning("unknown_answer", `no model knows the true class of {{rows .rows ""}}, such as {{printf "%.40s" .example}}`)
 	HeldTogether  = hint("held_together", "{{if .persons}}duplicates and the rows of one person{{else}}duplicate or correlated rows{{end}} "+
 		"were kept in the same fold")
-	FarAhead   = warning("far_ahead", "{{.member}} is far ahead, and Caucus found no leakage. Check that it does not use another model trained on these rows")
-	LaterDates = warning("later_dates", `these folds are random. In a time-based split on {{printf "%.40s" .column}}, {{.member}} has `+
-		`{{if .error}}an MAE of {{off .error}}{{else}}an accuracy of {{percent .accuracy}}{{end}}`)
-	Autocorrelated = warning("autocorrelated", "these folds are random, but consecutive rows are alike, so the scores may be optimistic. Evaluate on later rows")
-	PartOfRows     = warning("part_of_rows", `the ensemble's score includes {{.member}} on only {{count .rows}} of its {{rows .of ""}}`)
-	MissingVotes   = warning("missing_votes", "some members did not vote on all rows: {{.who}}")
-	RowsSent       = warning("rows_sent", "The rows were sent to the members, without the target column.")
+	FarAhead     = warning("far_ahead", "{{.member}} is far ahead, and Caucus found no leakage. Check that it does not use another model trained on these rows")
+	PartOfRows   = warning("part_of_rows", `the ensemble's score includes {{.member}} on only {{count .rows}} of its {{rows .of ""}}`)
+	MissingVotes = warning("missing_votes", "some members did not vote on all rows: {{.who}}")
+	RowsSent     = warning("rows_sent", "The rows were sent to the members, without the target column.")
 
 	Ungrouped = warning("ungrouped", "if a person has several rows in this file, the 95% CIs may be too narrow"+
 		`{{with .column}}. To group them, give each row its {{printf "%.40s" .}}, and sort the file by it{{end}}`)
@@ -83,6 +80,7 @@ var (
 	Reported      = warning("reported", "out-of-fold predictions as reported by its owner. Until new rows confirm them, they earn no more weight than the model auto would")
 	KnowsPart     = warning("knows_part", "was trained on some of these rows, with other columns or rounding. "+newRows)
 	SplitsPersons = hint("splits_persons", "not evaluated: its folds may split a person. Its owner must name the person column too")
+	RandomFolds   = hint("random_folds", "no rank: its folds are random, but a teammate has these rows in time order. "+newRows)
 	LacksColumn   = hint("lacks_column", `not evaluated: may rely on {{printf "%.40s" .column}}, which your rows lack. `+newRows)
 	OtherValues   = hint("other_values", `not evaluated: has your rows, with other values in {{printf "%.40s" .column}}. `+newRows)
 	SuspectedLeak = warning("too_good", "suspected leakage: it may have seen the targets of these rows. "+newRows)

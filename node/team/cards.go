@@ -133,6 +133,7 @@ func (t *Team) IsCardOutdated() bool {
 func (t *Team) UnredactedCard(m ml.Model) ml.Card {
 	card := m.Card().CountingPersons(t.personCounts)
 	card.Facts = cmp.Or(t.heldOutFacts.Load(), card.Facts)
+	card.ConsecutiveFolds = card.ConsecutiveFolds || t.hasConsecutiveFolds.Load()
 	card.Dropped = t.dropped
 	if !t.spelling.IsZero() {
 		card.Spelling = t.spelling

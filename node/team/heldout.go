@@ -57,6 +57,12 @@ func (t *Team) SetFacts(facts *ml.Facts) {
 	t.changeCard(func(p *Profile) { p.Card.Card = t.UnredactedCard(p.model).Redacted(p.Least) })
 }
 
+// SetConsecutiveFolds publishes on this node's card that its external model was cross-validated in time order.
+func (t *Team) SetConsecutiveFolds() {
+	t.hasConsecutiveFolds.Store(true)
+	t.changeCard(func(p *Profile) { p.ConsecutiveFolds = true })
+}
+
 // TableHashes let members find out that they have the same training table. Cells covers all rows in any order, and Order
 // the target column in file order; see Card.Digest and Card.Order. A hash is nil if the data could be guessed from it.
 type TableHashes struct{ Cells, Order []byte }

@@ -23,6 +23,7 @@ const (
 	OtherColumns                // the member has the asker's rows, but needs a column that is absent or different there
 	SuspectedLeak               // the member's score is far better than both the asker's model and its own card suggest
 	Refuted                     // the member did much worse on new rows than on rows that it may have trained on
+	RandomFolds                 // out of fold, but the rows are in time order, and the member was trained on their neighbours
 )
 
 // A Use is a purpose for which a vote on a row with a known target may count.
@@ -59,6 +60,7 @@ var origins = [...]struct {
 	OtherColumns:  {"other_columns", 0, true},
 	SuspectedLeak: {"too_good", UpperBound, true},
 	Refuted:       {"refuted", UpperBound, true},
+	RandomFolds:   {"random_folds", UpperBound, true},
 }
 
 // Allows reports whether a vote with this origin is valid for the given use, or for one of several.

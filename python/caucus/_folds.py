@@ -216,9 +216,10 @@ def fit() -> None:
         if config:  # CatBoost works without scikit-learn
             importlib.import_module("sklearn").set_config(**config)
         pickle.dump(None, out)
+        dealt = set().union(*folds)  # of a large table in time order, only the node's sample has a known place in time
         for fold, limit in zip(folds, limits):
             model = None  # so that only one is in memory
-            others = sorted(set(range(len(y))) - set(fold))
+            others = sorted(dealt - set(fold))
             with _cpu_limit(limit, out):
                 model = fitted(fresh, X, y, others, others)
                 predictions = answer(model, take(X, fold))

@@ -70,15 +70,19 @@ class HeldOut:
     def __bool__(self) -> bool:
         return bool(self.reported or self.task or self.check.leak or self.is_unfit)
 
-    def start(self, send: Callable[[dict[str, Any]], None], units: list[int] | None) -> None:
-        """Send the votes when they are there. units has the same number for rows that must be held out together."""
-        threading.Thread(target=lambda: send(self._get(units)), daemon=True).start()
+    def start(self, send: Callable[[dict[str, Any]], None], units: list[int] | None, in_time: list[list[int]]) -> None:
+        """Send the votes when they are there.
+
+        units has the same number for rows that must be held out together. in_time has the node's folds if it has found
+        the rows in time order, as indexes into the voter's sample.
+        """
+        threading.Thread(target=lambda: send(self._get(units, in_time)), daemon=True).start()
 
     def close(self) -> None:
         self.closed = True
         self._stop()
 
-    def _get(self, units: list[int] | None) -> dict[str, Any]:
+    def _get(self, units: list[int] | None, in_time: list[list[int]]) -> dict[str, Any]:
         if self.check.leak:
             return {"leak": self.check.leak}
         if self.is_unfit:
@@ -86,14 +90,16 @@ class HeldOut:
         if self.reported:
             return {**self._message(self.reported), "reported": True}
         try:
-            votes, probe = self._fit(_deal(self.voter, units))
+            consecutive = [[self.voter.sample_indexes[row] for row in fold] for fold in in_time]
+            votes, probe = self._fit(consecutive or _deal(self.voter, units))
             self.check.add_probe(probe)
             if self.check.leak:
                 warnings.warn(self.check.warning)
                 return {"leak": self.check.leak}
             objection = why_too_good(self.voter, self._trials(votes))
             if not objection:
-                return {**self._message(votes), "checked": self.check.is_done and bool(probe)}
+                is_checked = self.check.is_done and bool(probe)
+                return {**self._message(votes), "checked": is_checked, "consecutive": bool(consecutive)}
             self.is_unfit = self.baseline.lacks_skill()
             if self.is_unfit:
                 warnings.warn(_baseline.WARNING)

@@ -13,7 +13,7 @@ from ._fixes import SENTENCES, with_fix
 from ._ids import ids_in_index
 
 # codes of findings
-NEEDS_NEW_ROWS = {"too_good", "leak", "lacks_column", "other_values", "knows_part", "few_in_common"}
+NEEDS_NEW_ROWS = {"too_good", "leak", "lacks_column", "other_values", "knows_part", "few_in_common", "random_folds"}
 NEW_ROWS = "To evaluate on new rows: node.evaluate(X_new, y_new)"
 FOR_UNSCORED = {"send_rows", "ask_to_lend"}  # codes of advice
 GAINS_TITLE = "Each member on its own rows, as it reports:"

@@ -197,7 +197,7 @@ def share(
     node._inputs = with_
     if folds:
         units = started.get("units", [])  # these lack rows if the node has only a sample
-        folds.start(child.send, units if len(units) == len(voter.right) else persons)
+        folds.start(child.send, units if len(units) == len(voter.right) else persons, started.get("folds", []))
     _tell_membership(node, started, is_added=not replaced)
     _tell(node, voter, started, bool(lent_rows), not_lent)
     lends = "in_copy" in started

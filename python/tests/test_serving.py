@@ -221,3 +221,10 @@ def test_a_guest_can_predict_a_wide_table(share: Share) -> None:
     model = DecisionTreeClassifier().fit(wide[:120], y)
     node = share(model, wide[:120], y, held_out=False)
     assert caucus.Classifier(node.url).predict(wide).tolist() == model.predict(wide).tolist()
+
+
+@pytest.mark.parametrize("as_function", [False, True])
+def test_a_model_for_tables_without_rows_asks_for_them(share, as_function):
+    model = LogisticRegression().fit([[0], [1]], ["no", "yes"])
+    with pytest.raises(ValueError, match="^pass the training rows as X"):
+        share(model.predict if as_function else model)

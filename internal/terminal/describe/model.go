@@ -44,9 +44,6 @@ func About(card ml.Card, model ml.Model, out LeftOut) []string {
 	if !ok {
 		return facts
 	}
-	if warning := RowOrder(m); warning != "" {
-		facts = append(facts, warning)
-	}
 	madeOf := ""
 	card.Facts = m.Facts()
 	if m.MadeOf() != "" {
@@ -67,15 +64,6 @@ func About(card ml.Card, model ml.Model, out LeftOut) []string {
 		}
 	}
 	return facts
-}
-
-// RowOrder returns a warning if the order of a model's training rows makes its score doubtful, or else "".
-func RowOrder(model ml.Model) string {
-	if m, ok := model.(ml.BuiltIn); !ok || !m.IsAutocorrelated() {
-		return ""
-	}
-	return "This score may be optimistic: the folds are random, but consecutive rows are alike, as in a time series. " +
-		"Evaluate on later rows, or add a date column."
 }
 
 func topFeatures(f *ml.Facts) string {
@@ -147,8 +135,11 @@ func Model(c ml.Card) string {
 	if c.Accuracy > 0 {
 		text += ": accuracy " + Accuracy(c.Accuracy, c.Balanced, c.AccuracyRange())
 	}
+	if c.ConsecutiveFolds && c.Tested > 0 {
+		text += ", on folds in time order"
+	}
 	if c.Later != nil {
-		text += fmt.Sprintf(". It is worse on later dates (%s): %s", c.Later.Column, TimeSplitScore(c.Later))
+		text += fmt.Sprintf("; on the newest rows by %s: %s", c.Later.Column, TimeSplitScore(c.Later))
 	}
 	return plain.Line(text+".") + baseline(c)
 }

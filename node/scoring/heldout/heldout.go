@@ -46,6 +46,8 @@ type ExternalVotes struct {
 	Reported bool            `json:"reported"` // the model's owner supplied the votes; Caucus did not compute them
 	Facts    *ml.Facts       `json:"facts"`    // model diagnostics; set only if the recall of a rare label is below one half
 
+	Consecutive bool `json:"consecutive"` // the folds were those of train.FindTimeOrder
+
 	Checked bool   `json:"checked"` // the notebook has checked for leakage
 	Leak    string `json:"leak"`    // the leakage that it found; see team.LeakCheck
 
@@ -155,6 +157,9 @@ func (h *Votes) receive(ctx context.Context) {
 	h.own.Store(&own)
 	if given.Facts != nil && given.Facts.IsValid() {
 		h.team.SetFacts(given.Facts)
+	}
+	if given.Consecutive {
+		h.team.SetConsecutiveFolds()
 	}
 	switch {
 	case given.Reported:

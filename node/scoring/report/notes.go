@@ -42,11 +42,8 @@ func shareableNotes(e api.Evaluation) (notes []string) {
 // revealsSmallCount reports whether a count below e.MinRows may follow from f.
 func revealsSmallCount(e api.Evaluation, f api.EvaluationFinding) bool {
 	m := newMatrix(e.Confusion, e.MinRows)
-	switch {
-	case f.Code == note.Balanced.Code:
+	if f.Code == note.Balanced.Code {
 		return m.hasSmall()
-	case f.Code == note.LaterDates.Code:
-		return hasSmallClass(e)
 	}
 	rows, _ := f.Values["rows"].(int)
 	if fromJSON, ok := f.Values["rows"].(float64); ok {

@@ -192,7 +192,7 @@ func (b *LeaderboardBuilder) finish(about *note.Kind, totalRows int, onTable boo
 		notes = append(notes, note.EqualRows.With("rows", outOfFold))
 	}
 	if onTable {
-		notes = append(notes, b.tableNotes(e.Members)...)
+		notes = append(notes, b.tableNotes()...)
 	}
 	notes = append(notes, b.mutedNotes()...)
 	allUnseen, canVote, measured := true, 0, 0

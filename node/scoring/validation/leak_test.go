@@ -1,14 +1,12 @@
 package validation_test
 
 import (
-	"fmt"
 	"math"
 	"slices"
 	"strings"
 	"testing"
 
 	"caucus/cluster/identity"
-	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/scoring/validation"
 	"caucus/node/team"
@@ -94,13 +92,5 @@ func TestScoreboardShowsWeightsWithoutSelfWeight(t *testing.T) {
 	}
 	if ana := validation.Run(e).Leaderboard("", api.ForAnyone).Members[0]; ana.Counts != 0.5 || ana.CountsAnyone != nil {
 		t.Errorf("for anyone: %+v", ana)
-	}
-}
-
-func TestScoreboardReportsTimeBasedSplitAccuracy(t *testing.T) {
-	ana := builtIn("ana", 0.9).with(func(c *team.Card) { c.Later = &ml.Later{Column: "day", Accuracy: 0.7} })
-	notes := fmt.Sprint(validation.Run(newClass(1, ana).evidence(0)).Leaderboard("", "").Notes)
-	if want := "In a time-based split on day, ana has an accuracy of 70%"; !strings.Contains(notes, want) {
-		t.Errorf("got %s", notes)
 	}
 }

@@ -60,7 +60,9 @@ func (r *Result) learn() team.LearnedWeights {
 		if learned.Effective(m, compare.Mismatch{}) > learned.Effective(v.Voters[best], compare.Mismatch{}) {
 			best = j
 		}
-		if s := r.credibility[j]; s == suspectedLeak || s == refuted {
+		level := r.credibility[j]
+		isFlattered := level == randomFolds && m.HasOurFolds()
+		if isFlattered || level == suspectedLeak || level == refuted {
 			learned.Disbelieved = append(learned.Disbelieved, m.ID)
 		}
 	}

@@ -3,11 +3,9 @@ package validation
 import (
 	"cmp"
 	"maps"
-	"math"
 	"slices"
 
 	"caucus/internal/phrase"
-	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/consensus/wording"
 	"caucus/node/input"
@@ -53,24 +51,13 @@ func (b *LeaderboardBuilder) mutedNotes() note.List {
 }
 
 // tableNotes says why the figures of held-out rows may not hold for new ones.
-func (b *LeaderboardBuilder) tableNotes(scores []api.Score) (notes note.List) {
-	var later *ml.Later // score in a time-based split (train on old rows, test on new), of the best member that has one
-	name, rank := "", math.MaxInt
+func (b *LeaderboardBuilder) tableNotes() (notes note.List) {
 	for j, m := range b.View.Voters {
 		if b.credibility[j] == farAhead {
 			notes = append(notes, note.FarAhead.With("member", m.Name))
 		}
-		if s := scores[j]; s.Rank > 0 && s.Rank < rank && m.Later != nil && m.Match >= team.SameOrder {
-			later, name, rank = m.Later, m.Name, s.Rank
-		}
 	}
-	if own, ok := b.View.Self.Model.(ml.BuiltIn); ok && own.IsAutocorrelated() {
-		notes = append(notes, note.Autocorrelated.With())
-	}
-	if later == nil {
-		return notes
-	}
-	return append(notes, note.LaterDates.With("member", name, "column", later.Column, "error", later.Error, "accuracy", later.Accuracy))
+	return notes
 }
 
 // noteOn returns the remark to show beside a voter's score, if any, such as why it has no rank. It also sets s.Origin and
@@ -128,4 +115,5 @@ var notesOn = map[vote.Origin]*note.Kind{
 	vote.SharedRow: note.OtherRows, vote.OtherRows: note.OtherRows,
 	vote.InSample: note.Untestable, vote.Unchecked: note.UnknownRows,
 	vote.PartlyTrained: note.KnowsPart, vote.SuspectedLeak: note.SuspectedLeak, vote.Refuted: note.Refuted,
+	vote.RandomFolds: note.RandomFolds,
 }

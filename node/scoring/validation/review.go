@@ -27,10 +27,11 @@ type Credibility string
 // The levels of credibility. Most members have the empty one: nothing is suspicious.
 const (
 	suspectedLeak Credibility = "too good"
-	farAhead      Credibility = "far ahead" // suspiciously good, but passed the leak check; it only gets a note
-	refuted       Credibility = "refuted"   // the member's lead was mostly gone on new rows
-	confirmed     Credibility = "confirmed" // the member's score held up on new rows
-	trusted       Credibility = "trusted"   // the user vouches for the member (--trust), so it is not reviewed
+	farAhead      Credibility = "far ahead"    // suspiciously good, but passed the leak check; it only gets a note
+	refuted       Credibility = "refuted"      // the member's lead was mostly gone on new rows
+	confirmed     Credibility = "confirmed"    // the member's score held up on new rows
+	trusted       Credibility = "trusted"      // the user vouches for the member (--trust), so it is not reviewed
+	randomFolds   Credibility = "random folds" // the rows are in time order, which the member's folds ignore
 )
 
 // origin relabels a vote according to its member's credibility: a Reported vote of a confirmed or trusted member
@@ -41,6 +42,8 @@ func (c Credibility) origin(o vote.Origin) vote.Origin {
 		return vote.SuspectedLeak
 	case c == refuted && isClaim(o):
 		return vote.Refuted
+	case c == randomFolds && (o == vote.HeldOut || o == vote.SharedRow):
+		return vote.RandomFolds
 	case (c == confirmed || c == trusted) && o == vote.Reported:
 		return vote.Confirmed
 	}
@@ -257,11 +260,26 @@ func (e *Evidence) review(file []Row) []Credibility {
 		}
 	}
 	for j, m := range e.View.Voters {
-		if m.IsTrusted {
+		isOtherwiseDoubted := levels[j] == refuted || levels[j] != "" && !m.HasOurFolds()
+		switch {
+		case m.IsTrusted:
 			levels[j] = trusted
+		case e.ignoresTimeOrder(m) && !isOtherwiseDoubted:
+			levels[j] = randomFolds
 		}
 	}
 	return levels
+}
+
+// ignoresTimeOrder reports whether m has random folds, although a member has found this node's rows in time order. m may
+// lack the columns that show it, or have a shuffled copy. The folds behind reported votes are unknown: see reportedCeilings.
+func (e *Evidence) ignoresTimeOrder(m *team.Member) bool {
+	if m.Profile == nil || m.Folds != team.FoldsReady || m.ConsecutiveFolds {
+		return false
+	}
+	return slices.ContainsFunc(e.View.Voters, func(other *team.Member) bool {
+		return other.CanVote() && other.HasOurFolds() && other.ConsecutiveFolds
+	})
 }
 
 func (e *Evidence) claims(file []Row) []claim {

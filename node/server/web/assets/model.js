@@ -49,7 +49,7 @@ function showScores({ kind: algorithm, accuracy, number, facts, later }) {
   const score = number?.error || accuracy, format = number ? scoreFormat([number.error]) : percent;
   /** @type {(name: string, value: number) => HTMLElement} */
   const stat = (name, value) => el("div", null, el("dt", null, term(name)), el("dd", null, format(value)));
-  const warnings = [setup?.row_order, ...factWarnings(facts), facts?.give_away && "Untick features that are unknown at prediction time."];
+  const warnings = [...factWarnings(facts), facts?.give_away && "Untick features that are unknown at prediction time."];
   fill("model-now",
     el("dl", { class: "stats" },
       el("div", null, el("dt", null, "In use"), el("dd", null, whole(algorithm))),

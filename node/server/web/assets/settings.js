@@ -33,7 +33,6 @@ import { capitalised, clearOutcome, showDone, showProblem, showProgress } from "
  * @property {string} taken the member whose handed-out table it uses
  * @property {string} command
  * @property {string[] | null} about
- * @property {string} [row_order] a warning that consecutive rows are alike
  * @property {string[] | null} notes
  * @property {Kind[]} kinds
  * @property {Record<Switch, string>} switches
