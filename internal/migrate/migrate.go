@@ -5,6 +5,8 @@
 // [Peek] runs them in memory, for the directory of another node. The second stage needs the user's table and the settings
 // of a start, so it is tried at each one: see [Task], [HiddenTest] and [Labels].
 //
+// The samples of --send-rows concern all the user's nodes, so [Folder] imports them at each start.
+//
 // A step goes by the content of the files, since releases up to 0.11.0 wrote the oldest format number that they could.
 // It must do nothing if it has run before, and each of its writes must leave a directory on which all steps can run
 // again. Then a kill or a full disk loses nothing. It leaves a damaged file to the package that owns it.
@@ -46,6 +48,9 @@ var steps = []step{
 // Folder migrates a state directory that has just been opened. After an error the node must not start, and a later call
 // continues.
 func Folder(open *state.Folder) error {
+	if err := importSamples(open); err != nil {
+		return fmt.Errorf("upgrading the list of sent rows failed, and nothing is lost: %w", err)
+	}
 	if open.IsMigrated() {
 		return nil
 	}

@@ -17,6 +17,7 @@ import (
 	"caucus/ml"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/addon/labels"
+	"caucus/node/scoring/sample"
 	"caucus/node/team"
 )
 
@@ -48,6 +49,12 @@ func openLabels(t *testing.T, f *state.Folder) *labels.Store {
 	store, err := labels.Open(f, labels.Config{}, discard)
 	check(t, err)
 	return store
+}
+
+// checkBudget asks whether a new row may leave, after a further start.
+func checkBudget(t *testing.T, f *state.Folder) any {
+	check(t, Folder(f))
+	return sample.Budget{Folder: f, Target: "Queen"}.Check(sample.Keys{Cells: []uint64{5}, Features: []uint64{6}})
 }
 
 // imageRow returns a labelled image as releases before 0.8.0 stored it.
@@ -177,6 +184,21 @@ var stepCases = []struct {
 		edits: files{"files/towns.csv": "town,size\nK\xf6ln,5\n"},
 		read:  fromFile("files/towns.csv"),
 		want:  "\ufefftown,size\nKöln,5\n",
+	},
+	{
+		name: "the samples of all nodes count against one budget", fixture: "0.11.0/state/nodes/sam",
+		edits: files{
+			"../other/worth.json":  `{"target":"queen"}`,
+			"../other/sample.json": `{"secret":"x","keys":[1],"feature_keys":[2],"drawn":600,"earlier":[{"keys":[3],"feature_keys":[4],"drawn":310}]}`,
+		},
+		read: checkBudget,
+		want: "up to 1,000 rows have left so far for this target, and too few of them match this table",
+	},
+	{
+		name: "a damaged sample spends the budget", fixture: "0.11.0/state/nodes/sam",
+		edits: files{"sample.json": "{"},
+		read:  checkBudget,
+		want:  "up to 1,000 rows have left so far for this target, and too few of them match this table",
 	},
 	{
 		name: "half-written files are deleted", fixture: "0.3.0/state/nodes/ana",
