@@ -88,7 +88,7 @@ func TestOneReplyInterpretationAppliesToAllReplies(t *testing.T) {
 		"other class names under another key, without a table": {ml.Card{}, pair{
 			`{"top_probs":[{"label":"wet","score":0.3},{"label":"dry","score":0.7}]}`,
 			`{"top_probs":[{"label":"wet","score":0.8},{"label":"dry","score":0.2}]}`,
-		}, "", "- -", "--label-names dry,wet --reply-probabilities '$.top_probs[*].score'"},
+		}, "", "- -", "--label-names \"dry,wet\" --reply-probabilities '$.top_probs[*].score'"},
 		"a threshold is no prediction": {digits, pair{
 			`{"probability":0.9,"threshold":0.5}`, `{"probability":0.2,"threshold":0.5}`,
 		}, "1 0", "1[0.1 0.9] 0[0.8 0.2]", ""},
