@@ -15,6 +15,8 @@ var madeUpTables = map[string]struct {
 }{
 	"loans":       {loansHeader, func(i int) string { return loan(i+1, 0, "") }},
 	"other-loans": {loansHeader, func(i int) string { return loan(i+1, 3000, "7") }},
+	"loans-utf-8": {"\ufeff" + loansHeader, func(i int) string { return loan(i+1, 0, "") + "\u00e9" }},
+	"loans-1252":  {loansHeader, func(i int) string { return loan(i+1, 0, "") + "\xe9" }},
 	"noise": {"a,b,kind", func(i int) string {
 		random := rand.New(rand.NewPCG(uint64(i), 1))
 		return fmt.Sprintf("%.6f,%.6f,%d", random.Float64(), random.Float64(), random.IntN(2))

@@ -32,6 +32,18 @@ func TestExcelStyleCSVIsPredictedInItsFormat(t *testing.T) {
 	p.clean()
 }
 
+// A guest's browser decodes the file itself.
+func TestOtherEncodingIsRefusedForOwnerAndGuest(t *testing.T) {
+	n := startNodes(t, dataset.Iris(), 1)[0]
+	for name, link := range map[string]string{"owner": n.WebUILink(), "guest": n.URL()} {
+		t.Run(name, func(t *testing.T) {
+			p := open(t, link)
+			p.drop("town,petal_length\nBonn,1.4\nK\xf6ln,4.5\n")
+			p.see("#scored", `ine 3 is not UTF-8. In Excel, save the file as "CSV UTF-8"`)
+		})
+	}
+}
+
 func TestDownloadSpellsIrisAsTheOwnTable(t *testing.T) {
 	own := dataset.Iris()
 	own.Spelling.Classes = map[string]string{"setosa": "Iris-setosa"}
