@@ -28,7 +28,7 @@ func (c Card) Redacted(minRows int) Card {
 	}
 	for i := range c.Columns {
 		column := &c.Columns[i]
-		if slices.Contains(c.Dropped, column.Name) {
+		if c.isPrivate(column) {
 			column.removeValues()
 		}
 		if tooFew(cmp.Or(column.Filled, c.Rows)) {
@@ -88,6 +88,11 @@ func (c Card) CountingPersons(counts []map[string]int) Card {
 		}
 	}
 	return c
+}
+
+// isPrivate reports whether nothing but the name and the type of a column may be published.
+func (c Card) isPrivate(column *Column) bool {
+	return slices.Contains(c.Dropped, column.Name) || column.MayIdentifyPersons()
 }
 
 // removeValues deletes everything that c says about its training data, except how to parse a cell.
@@ -163,7 +168,7 @@ func (c Card) Redactor(redacted Card) func(string) string {
 		secrets = append(secrets, Number(r.Min).String(), Number(r.Max).String(), r.Example())
 	}
 	for _, column := range c.Columns {
-		if slices.Contains(redacted.Dropped, column.Name) {
+		if redacted.isPrivate(&column) {
 			secrets = slices.Concat(secrets, column.Values, column.Unknown)
 		}
 		r := column.rounded()

@@ -200,6 +200,7 @@ func (n *Node) newServer(c Config) *server.Server {
 		Version: c.Version, Origins: c.Origins, Port: n.port.localPort, Events: n.events, Stop: c.Stop, StopOnly: c.StopOnly,
 		Password: n.folder.Password, OldPasswords: n.folder.OldPasswords, RotatePassword: n.rotatePassword, MetricsToken: c.MetricsToken,
 		Team: n.team, Recent: n.recent, Sent: n.sent, Switches: c.Switches, Setup: c.Setup, ClassShares: c.classShares(),
+		Persons: c.recognisedPersons(facts.Again),
 		Members: n.Members, Doctor: n.doctor, Ready: n.ready, NotJoined: n.HasNotJoined, Sheet: func() api.Sheet { return n.sheet(facts) },
 	}
 }

@@ -58,18 +58,20 @@ func (h *Host) openModelAndTest(ctx context.Context, d draft, model spec, past h
 	testSettings := hiddentest.Settings{HandOutTyped: model.given.HandOut, NewContest: model.NewContest, Dropped: slices.Concat(past.settings.Drop, model.Drop), HasLent: past.lent}
 	var dropped []string // the dropped columns, spelled as in the original table
 	var absent []string  // the names in --drop that it lacks
-	var hasUnits bool
+	var hasUnits, hasPersons bool
 	if model.HandOut {
 		whole, err := h.openWhole(d.Config, model)
 		if err != nil {
 			return d, err
 		}
-		dropped, hasUnits = whole.Dropped, whole.Units != nil
+		dropped = whole.Dropped
+		hasUnits = whole.Units != nil
+		hasPersons = whole.Persons != nil
 		if d.HiddenTest, err = h.handOut(ctx, whole, model, past.state, testSettings); err != nil {
 			return d, err
 		}
 		keepsSplit := past.settings.HandOut && model.Test == "" && !model.NewContest
-		if keepsSplit && whole.StatesPersons && model.Person != past.settings.Person {
+		if keepsSplit && hasPersons && model.Person != past.settings.Person {
 			h.Terminal.Say("Note: an existing hidden test keeps its rows, so it may split a person. A new competition would not (--new-contest)")
 		}
 		absent = whole.NotDropped
@@ -88,7 +90,7 @@ func (h *Host) openModelAndTest(ctx context.Context, d draft, model spec, past h
 		d.Table.Dropped = append(d.Table.Dropped, dropped...)
 		d.Table.NotDropped = append(d.Table.NotDropped, absent...)
 		model.Drop = slices.Concat(d.Table.Dropped, d.Table.NotDropped)
-		lostPersons := model.Person != "" && !d.Table.StatesPersons
+		lostPersons := hasPersons && d.Table.Persons == nil
 		if hasUnits && (d.Table.Units == nil || lostPersons) {
 			h.Terminal.Say("Note: without the dropped columns, cross-validation cannot keep related rows together, so its scores are too optimistic. Trust only the leaderboard")
 		}

@@ -151,6 +151,8 @@ type Card struct {
 
 	ColumnarTable bool `json:"columnar_table,omitempty" description:"POST /consensus/table also takes the CLI's binary tables"`
 
+	PersonColumn string `json:"person_column,omitempty" description:"the person column, if it was recognised and not stated; needs the password"`
+
 	OwnNames ml.Spelling `json:"own_names,omitzero" description:"for Iris, the names in this node's table that differ from target and classes"`
 
 	ml.Card

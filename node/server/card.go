@@ -35,6 +35,7 @@ func (s *Server) card(c *gin.Context) (any, error) {
 	reply.Here, reply.Choice = s.Here, v.Asked.OwnValidation.Choice != ""
 	if isOwner && !card.IsImageModel() { // clients without the password must not learn other members' columns
 		reply.Others = othersColumns(v.Asked)
+		reply.PersonColumn = s.Persons.Column
 	}
 	s.CountSent(c, api.SentCards, 1)
 	return reply, nil

@@ -89,6 +89,8 @@ func (s *Server) addCoreRoutes() {
 		"Predict each row of a CSV file, and return the rows with new columns.")
 	s.Route("GET /card", Public, s.card).Doc(TagModel, nil, api.Card{},
 		"Get the model card: features, target, classes and score.")
+	s.Route("POST /persons/check", Owner, s.checkPersons).Doc(TagModel, api.PersonIDs{}, api.KnownPersons{},
+		"Check the ids of a submission: 409 if most are those of recognised persons in the training table.")
 	s.Route("GET /via/:id/predict", Public, s.predict).Doc(TagModel, nil, api.Prediction{},
 		"Predict one row with a member's model, relayed by this node.")
 	s.Route("POST /via/:id/predict", Public, s.predict).Doc(TagModel, api.Question{}, anyOf{api.Prediction{}, api.Predictions{}},

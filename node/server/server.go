@@ -38,6 +38,7 @@ type Server struct {
 	Setup        Setup
 	MetricsToken string             // replaces the token that is derived from the password
 	ClassShares  map[string]float64 // each class's share of the training table; nil without one
+	Persons      RecognisedPersons
 	privacy.Switches
 	Hooks
 

@@ -127,6 +127,9 @@ func (j *job) openInput(ctx context.Context) (err error) {
 	j.Layout.KeepEmptyRows = j.sample == nil // the output lines up with the input, but a submission needs an id in each row
 	if j.sample != nil {
 		j.sample.input = j.input.excerpt(j.Layout)
+		if err := j.checkPersons(ctx); err != nil {
+			return err
+		}
 	}
 	if j.input.pipe == nil {
 		if err := j.scanInput(); err != nil {
