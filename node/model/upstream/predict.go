@@ -3,6 +3,7 @@ package upstream
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"caucus/ml"
 	"caucus/node/model/upstream/contract"
@@ -39,6 +40,9 @@ func (s *Server) Predict(ctx context.Context, rows []ml.Row) (predictions []ml.P
 	}
 	if len(rows[0]) != f.width {
 		return nil, wire.RefusePublicly("%s takes %d features, not %d", s.base.Host, f.width, len(rows[0]))
+	}
+	if f.betterOrder != nil {
+		return slices.Repeat([]ml.Prediction{{Abstain: s.redactMessage(misorderedReason(f))}}, len(rows)), nil
 	}
 	executor := contract.Executor{
 		Contract:  s.contract(f),

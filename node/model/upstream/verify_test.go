@@ -79,7 +79,7 @@ func TestVerification(t *testing.T) {
 		"an example row in the URL":       {waitApp("wait", soundModel), "?items=1&wait=2&spend=3", "leaves []", ""},
 		"a value in the URL":              {waitApp("wait", soundModel), "?items=1", "leaves []", "the URL sets items"},
 		"other field names":               {waitApp("minutes", soundModel), "", "stays []", "ignore its input"},
-		"another column order":            {waitApp("feature0", soundModel), "", "stays []", `--feature-names "wait,items,spend"`},
+		"another column order":            {waitApp("feature0", soundModel), "", "abstains", `--feature-names "wait,items,spend"`},
 		"no order helps":                  {waitApp("feature1", inverted), "", "stays []", "worse than a single feature"},
 		"reversed classes":                {waitApp("wait", inverted), "", "stays []", `--label-names "stays,leaves"`},
 		"another class order":             {waitApp("wait", scoredModel(50, true)), "", "leaves []", `--label-names "stays,leaves"`},
@@ -94,8 +94,15 @@ func TestVerification(t *testing.T) {
 					t.Errorf("notes %q, want %q", notes, c.warning)
 				}
 				p, err := m.Predict(t.Context(), []ml.Row{numbers(5, 75, 5)})
-				if err != nil || p[0].Abstain != "" || fmt.Sprint(o.Labels[p[0].Label], " ", p[0].Probabilities) != c.want {
-					t.Errorf("%+v, %v; want %s", p, err, c.want)
+				if err != nil {
+					t.Fatal(err)
+				}
+				got := "abstains"
+				if p[0].Abstain == "" {
+					got = fmt.Sprint(o.Labels[p[0].Label], " ", p[0].Probabilities)
+				}
+				if got != c.want {
+					t.Errorf("%+v; want %s", p, c.want)
 				}
 			})
 		})

@@ -103,13 +103,18 @@ func (s *Server) statedWarnings(f *candidate) (notes []string) {
 	return notes
 }
 
+// misorderedReason says why a server abstains whose features are clearly right in another order.
+func misorderedReason(f *candidate) string {
+	return "the server reads features by position, and scores clearly better on your table in another order, so it abstains. " +
+		"Give its training order, perhaps" + listFlag("feature-names", ml.Names(f.betterOrder))
+}
+
 func (s *Server) orderWarning(f *candidate) string {
 	switch {
 	case s.ordered || f.order == rightOrder:
 		return ""
 	case f.betterOrder != nil:
-		return "the server reads features by position, and scores clearly better on your table in another order. " +
-			"Give its training order, perhaps" + listFlag("feature-names", ml.Names(f.betterOrder))
+		return misorderedReason(f)
 	case !isNumbered(f.columns):
 		return s.Pairing()
 	case f.order == wrongOrder:
