@@ -186,7 +186,7 @@ func (s *Server) finishRound(c *gin.Context, r *consensus.Round, quorum int) (an
 	if r.Counted() >= quorum {
 		return answer, nil
 	}
-	missing := cmp.Or(reply.NonVoters(r), "there are no other members")
+	missing := cmp.Or(reply.Absent(r), "there are no other members")
 	p := problem(http.StatusServiceUnavailable, fmt.Sprintf(
 		"only %d voted, but the quorum is %d: %s. Try again later, or lower the quorum.", r.Counted(), quorum, missing))
 	if answer != nil {

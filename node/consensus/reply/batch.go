@@ -113,7 +113,7 @@ func BatchVotes(r *consensus.Round, earlier []api.BatchVote, results []consensus
 	return votes
 }
 
-// NonVoters lists the members that did not vote and why, for the error message about a missed quorum.
+// NonVoters lists the voters that did not vote, and why.
 func NonVoters(r *consensus.Round) string {
 	var missing []string
 	for _, v := range r.Voters {
@@ -122,4 +122,21 @@ func NonVoters(r *consensus.Round) string {
 		}
 	}
 	return strings.Join(missing, ", ")
+}
+
+// Absent is like NonVoters, but also lists the members that the round did not ask, for the error about a missed quorum.
+func Absent(r *consensus.Round) string {
+	var absent []string
+	if invited := NonVoters(r); invited != "" {
+		absent = append(absent, invited)
+	}
+	for _, m := range r.View.Known() {
+		if m.OtherTask != "" {
+			absent = append(absent, fmt.Sprintf("%s (excluded: %s)", m.Name, m.OtherTask))
+		}
+	}
+	for _, name := range r.Away.Names {
+		absent = append(absent, name+" (offline)")
+	}
+	return strings.Join(absent, ", ")
 }
