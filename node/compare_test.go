@@ -32,9 +32,13 @@ func TestDataMismatchesAreReportedToBothNodes(t *testing.T) {
 		write                  func(float64, int, float64) string
 	}{
 		"nothing": {names, "", "", usual},
-		"a unit": {
-			names, "If the units differ", "built=1990&heating=gas",
+		"surely a unit": {
+			names, "does not vote here: area is from", "",
 			func(area float64, heating int, rent float64) string { return usual(10.76*area, heating, rent) },
+		},
+		"perhaps a unit": {
+			names, "area: ", "built=1990&heating=gas",
+			func(area float64, heating int, rent float64) string { return usual(2.2*area, heating, rent) },
 		},
 		"a name": {"built,size,heating,rent", "use one name", whole + "&size=70", usual},
 		"words": {
@@ -87,7 +91,7 @@ func testMismatchNotesHideRareCategoriesAndExactValues(t *simulation.T) {
 		return fmt.Sprintf("%.0f,%s,%.0f", area, []string{"gas", "oil", "wood"}[heating], rent)
 	}) + "1990,123.456,peat,1300\n"
 	bo := flats(2, "built,area,heating,rent", func(area float64, heating int, rent float64) string {
-		return fmt.Sprintf("%.0f,%d,%.0f", 10.76*area, heating, rent)
+		return fmt.Sprintf("%.0f,%d,%.0f", 3.28*area, heating, rent)
 	})
 	n := runAll(t, t.TempDir(), owner(t, "ana", ana), owner(t, "bo", bo))[0]
 	got := get(n, "/consensus?area=70&heating=gas")

@@ -122,21 +122,19 @@ func testRegressionEnsembleBeatsMembersWithValidIntervals(t *simulation.T) {
 	}
 }
 
-func TestTargetInOtherUnitIsExcludedOrFlagged(t *testing.T) {
-	simulation.Run(t, testTargetInOtherUnitIsExcludedOrFlagged)
+func TestTargetInOtherUnitIsExcluded(t *testing.T) {
+	simulation.Run(t, testTargetInOtherUnitIsExcluded)
 }
 
-func testTargetInOtherUnitIsExcludedOrFlagged(t *simulation.T) {
+func testTargetInOtherUnitIsExcluded(t *simulation.T) {
 	n := runAll(t, t.TempDir(), town(t, "ana", 1), town(t, "bo", 0.001))[0]
-	if m := n.Members(t.Context()).Members[1]; m.State != api.OtherTask || !strings.Contains(m.Reason, "price is from") {
+	if m := n.Members(t.Context()).Members[1]; !m.Excluded || !strings.Contains(m.Reason, "price is from") {
 		t.Errorf("bo has the same kind of houses: %+v", m)
 	}
-	// seller-3 alone has houses of this size. So its prices may be true, and that is only a question.
+	// seller-3 alone has houses of this size, but no house costs a thousandth of another.
 	n = sellers(t, 2, 0.001)[0]
-	for area, notes := range map[int]int{50: 0, 140: 1} {
-		if c := reply(t, n, fmt.Sprint("year=1970&area=", area)); strings.Count(fmt.Sprint(c.Notes), "the same unit?") != notes || c.Counted != 5 {
-			t.Errorf("area %d: %+v", area, c)
-		}
+	if c := reply(t, n, "year=1970&area=140"); strings.Count(fmt.Sprint(c.Notes), "the same unit?") != 1 || c.Counted != 4 {
+		t.Errorf("%+v", c)
 	}
 }
 

@@ -45,6 +45,9 @@ func (c Config) card() team.Card {
 			card.Spare = heldout.UnusedColumns(c.Model, t)
 			card.Standard = compare.Standardised(t.Columns, t.Len(), t.Row)
 		}
+		if len(c.Policy.Dropped) == 0 && c.MinRows <= ml.MinRows { // even the rarest value has a part in it
+			card.Signature = compare.NewSignature(card.Columns, t)
+		}
 	}
 	return card
 }

@@ -133,8 +133,8 @@ func TestEnsembleFollowsQueriedNodesClassEncoding(t *testing.T) {
 	for name, c := range map[string]struct{ well, ill, note string }{
 		"sound":       {"0", "1", ""},
 		"reversed":    {"1", "0", "class labels swapped"},
-		"other codes": {"1", "2", "bo has the classes 1, 2, and you have 0, 1"},
-		"minus one":   {"-1", "1", "bo has the classes -1, 1, and you have 0, 1"},
+		"other codes": {"1", "2", "its classes are 1, 2, and this node's are 0, 1"},
+		"minus one":   {"-1", "1", "its classes are -1, 1, and this node's are 0, 1"},
 	} {
 		simulation.RunCase(t, name, func(t *simulation.T) {
 			n := runAll(t, t.TempDir(), owner(t, "ana", patients(60, 1, "0", "1")), owner(t, "bo", patients(200, 2, c.well, c.ill)))[0]

@@ -107,7 +107,7 @@ func (s Setup) config(i int, rows Rows) node.Config {
 // voters returns how many members the node knows, and the members that share its task.
 func (n Node) voters() (members int, voters []api.Member) {
 	team, _ := n.Members(context.Background()) // an error leaves the list empty, and the caller polls again
-	return len(team.Members), slices.DeleteFunc(team.Members, func(m api.Member) bool { return m.State == api.OtherTask })
+	return len(team.Members), slices.DeleteFunc(team.Members, func(m api.Member) bool { return m.State == api.OtherTask || m.Excluded })
 }
 
 // hasCredits reports whether the node knows, for each voter's model, its score on every voter's rows. A node sends no score

@@ -74,6 +74,10 @@ var incompatibleStates = map[string]string{api.Older: "must update", api.Newer: 
 func memberState(m api.Member) string {
 	state := cmp.Or(incompatibleStates[m.Incompatible], m.State)
 	switch {
+	case m.Excluded && m.FromFile:
+		state = "from a file, excluded"
+	case m.Excluded:
+		state += ", excluded"
 	case m.FromFile:
 		state = "from a file"
 	case m.Down:

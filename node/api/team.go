@@ -98,6 +98,7 @@ type Member struct {
 	Via      string    `json:"via,omitempty" description:"the member that relays messages to it, if there is no direct connection"`
 	State    string    `json:"state" enum:"online,offline,other task" description:"other task: the member predicts something else, so it does not vote here"`
 	Down     bool      `json:"down,omitempty" description:"the node is online, but its model server does not respond"`
+	Excluded bool      `json:"excluded,omitempty" description:"its class codes, units or unnamed features conflict with this node's, so it does not vote here"`
 	Reason   string    `json:"reason,omitempty" description:"why a running member cannot vote"`
 	Since    time.Time `json:"since" description:"when the member went online or offline"`
 	Accuracy float64   `json:"accuracy,omitempty" description:"held-out accuracy that the member reports on its own data, from 0 to 1"`

@@ -22,7 +22,8 @@ type Lookup struct {
 // rows and the member's node can be asked, it returns the member set up to ask that node.
 func (r *Round) fallBackToLiveModel(m *team.Member, rows []ml.Row) (_ *team.Member, found Lookup) {
 	byCells := m.Model.(team.LentPredictions)
-	matched, canAskNode := m, !r.Options.Here && m.VotingWith(nil).CanVote()
+	matched := m
+	canAskNode := !r.Options.Here && !m.HasOtherFeatures && m.VotingWith(nil).CanVote()
 	// An edited row keeps its id. So ids are not used for made-up variants, nor for a single row that the member can predict.
 	prefersLive := r.Options.Live || !r.IsBulk()
 	if !r.Options.Internal && (!prefersLive || !canAskNode) {

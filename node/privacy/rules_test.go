@@ -54,6 +54,7 @@ var rules = map[string]map[string]rule{
 		"Folds": setting, "Digest": digest, "Skew": digits(2), "Standard": name, "Credit": name,
 		"Order": digest, "Spare": name, "HandsOut": digest, "LentAnswers": ofAll,
 	},
+	"compare.Signature":    {"Frequency": digest, "Size": digest},
 	"team.RowIDs":          {"Column": name},
 	"rowmatch.Sketch":      {"Target": digest, "Columns": digest},
 	"rowmatch.Association": {"Class": label, "Pivot": answer, "High": digits(2)},

@@ -233,7 +233,7 @@ func countMembers(view *team.View) map[string]float64 {
 			states[m.ID] = stateLeft
 		case !m.Online:
 			states[m.ID] = api.Offline
-		case m.OtherTask != "":
+		case m.OtherTask != "" && !m.HasConflict:
 			states[m.ID] = api.OtherTask
 		default:
 			states[m.ID] = api.Online

@@ -46,7 +46,7 @@ func (t LearnedWeights) Effective(m *Member, mismatch compare.Mismatch) float64 
 // weight when a row lacks a column that its model relies on. It is the lowest learned weight among the members with the
 // same table (equal PoolID).
 func (t LearnedWeights) Factors(m *Member, mismatch compare.Mismatch, team []*Member) weight.Factors {
-	f := weight.Factors{Learned: t.Effective(m, mismatch), LearnedCap: t.Fitted(m.ID), OtherCodes: mismatch.OtherCodes}
+	f := weight.Factors{Learned: t.Effective(m, mismatch), LearnedCap: t.Fitted(m.ID)}
 	f.Fixed = m.Fixed
 	for _, other := range team {
 		if m.PoolID != 0 && other.PoolID == m.PoolID {

@@ -23,6 +23,8 @@ type Member struct {
 	*Profile         // nil while its card is not known
 	OtherTask string // how its target, labels or columns conflict with this node's; empty if the two can vote together
 
+	HasConflict bool // OtherTask is set although the task is the same: see excludeConflicts
+
 	Mismatch        compare.Mismatch // set if its predictions seem to be coded unlike this node's, as with swapped labels
 	weight.Factors                   // the factors of its weight that don't depend on the row
 	Match           Match            // how closely its training table matches this node's
@@ -39,6 +41,7 @@ type Member struct {
 	Unseen            []int    // indexes of the Classes that it was not trained on
 	CardPending       bool     // the member's current card has not arrived yet
 	restarted         bool     // the model card predates the member's restart, so only the lent copy of its old model may vote
+	HasOtherFeatures  bool     // its model would misread this node's rows, so only its lent predictions may vote
 	tableDigest       string   // Digest, or this node's if Match is SameIDs
 	HasNamesake       bool     // see findNamesakes
 	hasUnfitLentModel bool     // Lent is nil because the copy has other columns or labels than the card
@@ -87,6 +90,8 @@ type Card struct {
 	Folds    string   `json:"folds,omitempty"`    // whether it has out-of-fold predictions, such as FoldsReady
 	Skew     float64  `json:"skew,omitempty"`     // class imbalance of the table: see weight.ClassImbalance
 	Standard []string `json:"standard,omitempty"` // names of the standardised columns
+
+	Signature compare.Signature `json:"signature,omitzero"` // of a wide table without column names
 
 	Order string `json:"order,omitempty"` // hash of the target column alone, in file order
 	Spare []int  `json:"spare,omitempty"` // sorted indexes of the columns that the model does not rely on

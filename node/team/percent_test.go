@@ -32,10 +32,10 @@ func TestPercentAndFractionVotesUseQueriedNodesUnit(t *testing.T) {
 		{"fractions", upTo(30, true), upTo(0.4, false), "20 4 50%"},
 		{"percentages", upTo(0.4, false), upTo(30, true), "0.15 0.03 0.5"},
 		{"percentages without a sign", upTo(30, true), upTo(40, false), "20 4 50"},
-		{"small ones without a sign", upTo(900, true), upTo(60, false), "30 6 50"},
-		{"small ones with a sign", upTo(30, true), upTo(0.4, true), "0.2 0.04 0.5"},
+		{"small ones without a sign", upTo(900, true), upTo(60, false), "30 6 50, excluded"},
+		{"small ones with a sign", upTo(30, true), upTo(0.4, true), "0.2 0.04 0.5, excluded"},
 		{"tiny ones", upTo(0.8, true), upTo(0.4, false), "0.2 0.04 0.5"},
-		{"no percentages", upTo(30, false), upTo(0.4, false), "0.2 0.04 0.5"},
+		{"no percentages", upTo(30, false), upTo(0.4, false), "0.2 0.04 0.5, excluded"},
 	} {
 		v := build(func(ana, bo, cy *mate) {
 			ana.card.Labels, ana.card.Number, bo.gone = nil, c.own, true
@@ -44,11 +44,15 @@ func TestPercentAndFractionVotesUseQueriedNodesUnit(t *testing.T) {
 		cy := v.Member("cy")
 		copied := cy.VotingWith(&team.LentModel{Model: typical{cy.Original().Card}})
 		votes, err := copied.Vote(t.Context(), []ml.Row{{ml.Number(60)}}, 0)
-		if err != nil || cy.OtherTask != "" {
-			t.Fatal(c.name, err, cy.OtherTask)
+		if err != nil {
+			t.Fatal(c.name, err)
 		}
 		answer := map[bool]string{true: "0.5", false: "50"}[c.its.Max < 1]
-		if got := fmt.Sprintf("%.4g %.4g %s", votes[0].Number, votes[0].Margin, cy.ConvertTarget(answer)); got != c.want {
+		got := fmt.Sprintf("%.4g %.4g %s", votes[0].Number, votes[0].Margin, cy.ConvertTarget(answer))
+		if cy.OtherTask != "" {
+			got += ", excluded"
+		}
+		if got != c.want {
 			t.Errorf("%s: got %s, want %s", c.name, got, c.want)
 		}
 	}

@@ -69,7 +69,8 @@ func otherColumns(a, b *Profile) string {
 		return ""
 	}
 	if !a.Names.Overlaps(b.Names) && !(a.IsImageModel() && b.IsImageModel()) { // image models need no common column
-		return "it has no feature in common with this node. Use the same column names in both tables"
+		return "it has no feature in common with this node. If the features are the same, use the same column names. " +
+			"If the tables have other columns of the same rows, give both nodes the id column with --id"
 	}
 	return ""
 }
@@ -78,13 +79,25 @@ func shareLabel(a, b *Profile) bool {
 	return slices.ContainsFunc(a.keys, func(key string) bool { return slices.Contains(b.keys, key) })
 }
 
-// excludeOtherScales bars members from voting if their target or features are scaled unlike this node's, for example
-// standardised.
-func excludeOtherScales(all []*Member) {
-	own := all[0].file()
-	for _, m := range all[1:] {
-		if m.SharesTask() {
-			m.OtherTask = compare.OtherScale(own, m.file())
+// excludeConflicts bars members from voting if their classes, target or features surely mean something else than this
+// node's, unless they are trusted. all[0] is this node.
+func excludeConflicts(all []*Member) {
+	files := filesOf(all)
+	for i, m := range slices.DeleteFunc(slices.Clone(all), func(m *Member) bool { return m.Profile == nil }) {
+		if i == 0 || !m.SharesTask() || m.IsTrusted {
+			continue
+		}
+		why := compare.TargetConflict(files, files[i])
+		if why == "" {
+			why = compare.FeatureConflict(files, files[i])
+			if why != "" && m.LentInUse.IsPredictions() && all[0].RowIDs.Matches(m.RowIDs) {
+				m.HasOtherFeatures = true // its predictions are looked up by id, and need no feature
+				continue
+			}
+		}
+		if why != "" {
+			m.HasConflict = true
+			m.OtherTask = why + ". If only your populations differ, overrule this with --trust"
 		}
 	}
 }
@@ -151,9 +164,9 @@ func (m *Member) indexLabels(classes []string, key func(string) string) {
 	}
 }
 
-// files describes each member's table for package compare, this node's first. It uses only redacted cards.
-func (v *View) files() (files []*compare.File) {
-	for _, m := range v.Members {
+// filesOf describes the table of each member that has a card, for package compare. It uses only redacted cards.
+func filesOf(members []*Member) (files []*compare.File) {
+	for _, m := range members {
 		if m.Profile != nil {
 			files = append(files, m.file())
 		}
@@ -166,7 +179,10 @@ func (m *Member) file() *compare.File {
 	f.IsConstant, f.HasTable, f.Standard = m.isConstant, m.Digest != "", m.Standard
 	if m.Groups != nil {
 		f.Constant = m.Groups.Same
+		f.Centroids = m.Groups
+		f.CentroidColumns = m.Groups.ColumnsOf(m.Card.Card)
 	}
+	f.Signature = m.Signature
 	if m.IsImageModel() {
 		f.Card = f.ForDisplay()
 		f.Names = input.NamesOf(f.Columns)
@@ -175,4 +191,4 @@ func (m *Member) file() *compare.File {
 }
 
 // Compare puts the tables of all members side by side.
-func (v *View) Compare() api.Comparison { return compare.Table(v.files(), v.Findings()) }
+func (v *View) Compare() api.Comparison { return compare.Table(filesOf(v.Members), v.Findings()) }

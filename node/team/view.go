@@ -110,7 +110,12 @@ func Build(f Facts) *View {
 		v.Members = append(v.Members, f.member(m))
 	}
 	v.Self = v.Members[0]
-	excludeOtherScales(v.Members)
+	for _, m := range f.Away {
+		v.Away = append(v.Away, f.member(m))
+	}
+	if !f.Learned.IsPacked { // whoever packed the team has left out or trusted such members
+		excludeConflicts(slices.Concat(v.Members, v.Away))
+	}
 	v.Labels = mergeLabels(v.Members)
 	matchTables(v.Members, f.Learned)
 	addMismatches(v.Members, f.OwnValidation.Mismatches)
@@ -135,10 +140,10 @@ func Build(f Facts) *View {
 	}
 	v.warn(v.noGainNotes()...)
 	v.Similarity = sync.OnceValue(func() *similarity.Index { return SimilarityIndex(v.Voters, (*Member).CanVote) })
-	v.Findings = sync.OnceValue(func() []api.Difference { return compare.Differences(v.files()) })
+	v.Findings = sync.OnceValue(func() []api.Difference { return compare.Differences(filesOf(v.Members)) })
 	v.Fingerprint, v.skew = v.fingerprint(), meanSkew(v.Voters)
 	v.Measured = v.OwnValidation.Fingerprint == 0 && v.Labelled == 0 || v.OwnValidation.Fingerprint == v.Fingerprint && !v.awaitsFolds()
-	v.addAway(f)
+	v.addMissed()
 	v.Asked, v.Schema = v, cmp.Or(f.Schema, v.Self.Profile)
 	if packed, ok := v.Self.Model.(Packed); ok {
 		if v.Schema = packed.View().Schema; len(v.Voters) == 1 {
@@ -179,11 +184,9 @@ func (f Facts) member(where cluster.Member) *Member {
 	return m.VotingWith(m.LentInUse)
 }
 
-func (v *View) addAway(f Facts) {
+func (v *View) addMissed() {
 	here := slices.DeleteFunc(slices.Clone(v.Voters), func(m *Member) bool { return !m.CanVote() })
-	for _, where := range f.Away {
-		m := f.member(where)
-		v.Away = append(v.Away, m)
+	for _, m := range v.Away {
 		if m.SharesTask() && m.Groups != nil && !slices.ContainsFunc(here, func(h *Member) bool { return h.ID == m.ID }) {
 			v.missed = append(v.missed, m)
 		}

@@ -24,7 +24,6 @@ type Ballot struct {
 	CopyID       int     // equal for copies of one model, which share one vote; 0 if there is no other
 	OwnRowScore  float64 // how much the row resembles this node's training rows, from 0 to 1; 0 on teammates' ballots
 	Foreignness  float64 // how far this node's density near the row falls short of its share of all rows, from 0 to 1
-	OtherCodes   bool    // the member seems to encode this node's labels differently, such as 1/2 for 0/1
 
 	Abstain   string // why the member does not vote; empty if it votes
 	IsBusy    bool   // it abstains only because its model server is overloaded

@@ -80,7 +80,7 @@ func Admin(team api.Members) string {
 // which may have the cause.
 func NonVoterNotes(team api.Members) []string {
 	notes := misfitNotes(team.Members)
-	if notes == nil || slices.ContainsFunc(team.Members[1:], func(m api.Member) bool { return m.State == api.Online }) {
+	if notes == nil || slices.ContainsFunc(team.Members[1:], func(m api.Member) bool { return m.State == api.Online && !m.Excluded }) {
 		return notes
 	}
 	for _, text := range team.Members[0].Notes {
@@ -93,7 +93,7 @@ func NonVoterNotes(team api.Members) []string {
 func misfitNotes(members []api.Member) (notes []string) {
 	online := 0 // the count includes this node
 	for _, m := range members {
-		if m.State == api.OtherTask {
+		if m.State == api.OtherTask || m.State == api.Online && m.Excluded {
 			notes = append(notes, m.Name+" does not vote here: "+m.Reason)
 		} else if m.State != api.Offline {
 			online++

@@ -25,6 +25,7 @@ import (
 	"caucus/node/consensus/wording"
 	"caucus/node/model/lent"
 	"caucus/node/team"
+	"caucus/node/team/compare"
 )
 
 const (
@@ -80,6 +81,7 @@ func Write(v *team.View, own Own, policy Policy) (*api.Pack, error) {
 		ids[m.ID] = idOf(len(members))
 		card := m.Original()
 		card.RowIDs = nil // a pack has no table to match, and the sketch is private
+		card.Signature = compare.Signature{}
 		card.Credit = withoutOverruledDoubts(card.Credit, v)
 		if v.IsAlone {
 			card.Number = withSpread(card.Number, v.OwnValidation.Spread)
@@ -221,7 +223,7 @@ func lentModelOf(v *team.View, m *team.Member, own Own, policy Policy) (*team.Le
 	switch {
 	case m.OtherTask != "":
 		return nil, errors.New(m.OtherTask)
-	case !v.IsFixed() && (m.Mismatch.Swapped || m.Mismatch.OtherCodes):
+	case !v.IsFixed() && m.Mismatch.Swapped:
 		return nil, errors.New("it " + m.Mismatch.Text)
 	case m != v.Self && m.Profile != nil && m.MembersOnly:
 		return nil, errors.New("it is for members only, and anyone can query a pack")

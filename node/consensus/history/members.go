@@ -33,9 +33,12 @@ func (r *Recent) Members(view *team.View) []api.Member {
 				out.Labelled = view.LabelledScore(m)
 			}
 		}
+		out.Excluded = m.HasConflict
 		switch {
 		case !m.Online:
 			out.State = api.Offline
+		case m.HasConflict:
+			out.Reason = m.OtherTask
 		case m.OtherTask != "":
 			out.State, out.Reason = api.OtherTask, m.OtherTask
 		case m.ModelDown:

@@ -105,7 +105,7 @@ func (r *Result) keepLastResult(own team.OwnValidation) team.OwnValidation {
 // isStopped reports whether a voter has no part in the predictions for this node's rows.
 func (r *Result) isStopped(m *team.Member, doubts map[identity.ID]compare.Mismatch) bool {
 	isSwappedByOthers := m.Mismatch.Swapped && r.View.OwnValidation.Mismatches[m.ID].Text == ""
-	return isSwappedByOthers || doubts[m.ID].Swapped || doubts[m.ID].OtherCodes || r.Learned.FailsAudit(m)
+	return isSwappedByOthers || doubts[m.ID].Swapped || r.Learned.FailsAudit(m)
 }
 
 // withoutNeedlessMeans returns r without its centroids if only stopped voters needed them, since real rows show more.
@@ -221,10 +221,9 @@ func (r *Result) fitSelfWeight(set weight.ValidationSet, f weight.Formula, onMea
 // For a teammate that did not answer, the previous finding is kept.
 func (r *Result) findDoubts(set weight.ValidationSet) map[identity.ID]compare.Mismatch {
 	v := r.View
-	doubts, known := r.fileDoubts(), [][]int{v.Self.LabelIndexes}
+	doubts := r.fileDoubts()
 	scored, _ := r.rankingRows()
 	for j, m := range v.Voters[1:] {
-		known = append(known, m.LabelIndexes)
 		doubt := r.doubtAbout(j+1, set, scored)
 		hasVoted := slices.ContainsFunc(set, func(row weight.Row) bool { return row.Votes[j+1].Abstain == "" })
 		if previous := v.OwnValidation.Mismatches[m.ID]; !hasVoted && !previous.FromFile {
@@ -236,10 +235,6 @@ func (r *Result) findDoubts(set weight.ValidationSet) map[identity.ID]compare.Mi
 		if doubt.Text != "" {
 			doubts[m.ID] = doubt
 		}
-	}
-	voters, doubt := compare.FindRecodedClasses(set, v.Labels, known)
-	for _, j := range voters {
-		doubts[v.Voters[j].ID] = doubt
 	}
 	for _, m := range v.Voters {
 		if m.IsTrusted {

@@ -2,12 +2,12 @@ package compare
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
 	"caucus/internal/phrase"
 	"caucus/ml"
+	"caucus/ml/centroids"
 	"caucus/node/api"
 	"caucus/node/input"
 )
@@ -23,6 +23,10 @@ type File struct {
 	Standard   []string                 // names of the standardised columns, sorted
 	OtherTask  string                   // why the member cannot vote with this node; empty if it can
 	Doubt      Mismatch
+
+	Centroids       *centroids.Set // nil without a table
+	CentroidColumns []ml.Column    // what the centroids refer to
+	Signature       Signature
 }
 
 // column returns f's column that corresponds to the column called name in the file in, or nil.
@@ -43,7 +47,7 @@ const namePlaceholder = "\x00"
 
 // Differences lists likely mismatches between this node's file, files[0], and the others; those that block a vote first.
 func Differences(files []*File) []api.Difference {
-	return collect(files, otherMeaning, otherSpellings, otherScales, otherUnits, otherNames, otherCategories)
+	return collect(files, otherMeaning, possibleCodes, otherSpellings, otherScales, otherUnits, otherNames, otherCategories)
 }
 
 // collect runs each check on each member's table, and returns the differences found. Members with the same difference share
@@ -71,30 +75,23 @@ func collect(files []*File, finders ...func([]*File, *File) []api.Difference) []
 	return list
 }
 
-// otherMeaning returns the first of these signs that f's target means something else than this node's:
-//   - f cannot vote with this node (f.OtherTask).
-//   - Its predictions for rows with known targets suggest it (f.Mismatch).
-//   - It has similar rows and as many labels, but none in common, such as 0/1 and no/yes. This does not count if a third
-//     member has yet other labels: then the members simply know different classes.
-func otherMeaning(files []*File, f *File) []api.Difference {
-	own, n := files[0], len(f.Labels)
-	isThird := func(o *File) bool {
-		return o.OtherTask == "" && missing(o.Labels, own.Labels) > 0 && missing(o.Labels, f.Labels) > 0
-	}
+// otherMeaning reports that f cannot vote with this node, or that its predictions for rows with known targets suggest
+// that its target means something else.
+func otherMeaning(_ []*File, f *File) []api.Difference {
 	switch {
 	case f.OtherTask != "":
 		return []api.Difference{{Kind: api.InTask, Text: namePlaceholder + " does not vote here: " + f.OtherTask}}
-	case f.Doubt.Text != "" && f.Number != nil && !f.Doubt.Swapped:
+	case f.Doubt.Text == "":
+		return nil
+	case f.Number != nil && !f.Doubt.Swapped:
 		return []api.Difference{{Kind: api.InAnswer, Text: namePlaceholder + " " + f.Doubt.Text}}
-	case f.Doubt.Text != "":
-		return []api.Difference{{Kind: api.InLabels, Text: namePlaceholder + " " + f.Doubt.Text}}
-	case n < 2 || n != len(own.Labels) || missing(f.Labels, own.Labels) < n:
-		return nil
-	case slices.ContainsFunc(files, isThird) || !hasSimilarRows(own, f):
-		return nil
 	}
-	const text = namePlaceholder + " has the classes %s, and you have %s. If they mean the same, use the same class labels."
-	return []api.Difference{{Kind: api.InLabels, Text: fmt.Sprintf(text, phrase.Excerpt(f.Labels, 5), phrase.Excerpt(own.Labels, 5))}}
+	return []api.Difference{{Kind: api.InLabels, Text: namePlaceholder + " " + f.Doubt.Text}}
+}
+
+// hasSameClasses reports whether two files have the same set of classes. In regression, they have.
+func hasSameClasses(a, b *File) bool {
+	return missing(a.Labels, b.Labels)+missing(b.Labels, a.Labels) == 0
 }
 
 // missing counts the words that are not among others, in any spelling.

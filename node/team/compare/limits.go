@@ -21,10 +21,11 @@ const (
 	// owners can be a little below 0.5. On the ten tables, 2 of 264 honest pairs of members are below 0.4, and 8 below 0.5.
 	maxInvertedAUC = 0.4
 
-	// minCodesDensity tells a member with other names for the same classes (0/1 for no/yes) from one with other classes. Take
-	// this node's rows whose label the member lacks: only the first kind of member has training data near them. So its mean
-	// weight.Location.Density on those rows must reach this value. Members with the same classes mostly reach 0.5 to 0.95.
-	// Those with other kinds of flower, wine or digit (two each) reach at most 0.55, and mostly under 0.35.
-	// FindRecodedClasses also requires a minimum number of such rows.
-	minCodesDensity = 0.5
+	// Thresholds for telling other codes for the same classes from other classes. See rowDistance for the unit.
+	maxRenumberedDistance = 0.5      // for labels that count from 0 and from 1
+	maxSampleDistance     = 0.15     // for any other labels
+	minTells              = 10       // percent of the target that a feature explains, if classes differ clearly in it
+	minScaledVariance     = 1.0 / 36 // of a feature from 0 to 1; centroids hide the variance within their clusters
+
+	minApartColumns = 3 // so many unnamed columns with other values are no difference between sites
 )

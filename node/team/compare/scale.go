@@ -16,19 +16,36 @@ import (
 	"caucus/node/api"
 )
 
-// OtherScale returns why f's member cannot vote with this node, or "". It cannot if the two have similar rows but targets
-// on different scales, or if only one of them has standardised its columns.
-func OtherScale(own, f *File) string {
-	const text = "%s is %s there, and %s here. %s Both need the same scale"
-	if a, b := own.targetRange(), f.targetRange(); targetScaleHint(a, b) != "" && rangesOverlap(own, f) {
-		return fmt.Sprintf(text, a.Name, "from "+values(b), "from "+values(a), targetScaleHint(a, b))
+const scaleConflict = "%s is from %s there, and from %s here. %s Both need the same scale"
+
+// otherTargetScale returns why two tables surely have their targets on different scales, or "".
+func otherTargetScale(own, f *File) string {
+	a, b := own.targetRange(), f.targetRange()
+	hint := targetScaleHint(a, b)
+	times := unitFactor(a, b)
+	var isSure bool
+	switch {
+	case hint == logHint:
+		isSure = rangesOverlap(own, f)
+	case hint == unitHint || times >= sureUnitFactor:
+		isHuge := hint == unitHint || times >= hugeUnitFactor
+		isSure = areBothEndsScaled(a, b) && (isHuge || rangesOverlap(own, f))
+		hint = unitHint
 	}
+	if !isSure {
+		return ""
+	}
+	return fmt.Sprintf(scaleConflict, a.Name, values(b), values(a), hint)
+}
+
+// otherStandardisation returns why only one of two tables is standardised, or "".
+func otherStandardisation(own, f *File) string {
 	if own.Standard == nil && f.Standard == nil {
 		return ""
 	}
 	isStandard := func(in *File, c *ml.Column) bool { _, is := slices.BinarySearch(in.Standard, c.Name); return is }
 	if a, b := mostlyStandardised(own, f, isStandard); a != nil {
-		return fmt.Sprintf(text, a.Name, "from "+values(b), "from "+values(a), standardisedHint)
+		return fmt.Sprintf(scaleConflict, a.Name, values(b), values(a), standardisedHint)
 	}
 	return ""
 }
@@ -40,11 +57,7 @@ func otherScales(files []*File, f *File) (found []api.Difference) {
 		return nil
 	}
 	if a, b := own.targetRange(), f.targetRange(); targetScaleHint(a, b) != "" {
-		kind, question := api.InUnit, targetScaleHint(a, b)
-		if question == unitHint { // different rows cannot explain such a gap; InAnswer makes predictions show the warning too
-			kind = api.InAnswer
-		}
-		found = append(found, inColumn(kind, a, b, question+" If only your populations differ, ignore this."))
+		found = append(found, inColumn(api.InUnit, a, b, targetScaleHint(a, b)+" If only your populations differ, ignore this."))
 	}
 	mayBeStandard := func(in *File, c *ml.Column) bool { // guess from the range if the member has no table
 		return !in.HasTable && c.Min < 0 && c.Max > 0 && math.Abs(c.Typical) < 1 && min(-c.Min, c.Max) < 5
@@ -76,7 +89,7 @@ func targetScaleHint(small, large *ml.Column) string {
 	}
 	switch median := large.Typical; {
 	case median > minLogRatio*small.Max && (isLogarithm(math.E) || isLogarithm(10)):
-		return "Is one of them log-transformed?"
+		return logHint
 	case small.Typical > 0 && median > minUnitRatio*small.Typical && median > small.Max:
 		return unitHint
 	}
@@ -109,6 +122,7 @@ func rangesOverlap(own, f *File) bool {
 
 const (
 	unitHint         = "Do both use the same unit?"
+	logHint          = "Is one of them log-transformed?"
 	standardisedHint = "Are the features of one table standardised?"
 )
 

@@ -1,6 +1,7 @@
 package compare_test
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -8,6 +9,7 @@ import (
 	"testing"
 
 	"caucus/ml"
+	"caucus/ml/centroids"
 	"caucus/ml/dataset"
 	"caucus/node/input"
 	"caucus/node/team/compare"
@@ -36,11 +38,31 @@ func (s shop) file(t *testing.T, random *rand.Rand) *compare.File {
 	if err != nil {
 		t.Fatal(err)
 	}
-	card := ml.Card{Target: table.Target, Columns: table.Columns, Number: table.NumberCard()}.Redacted(0)
-	return &compare.File{
-		Card: card, Name: "bo", Names: input.NamesOf(card.Columns), Constant: table.Constant, IsConstant: func(string) bool { return false },
-		HasTable: true, Standard: compare.Standardised(table.Columns, table.Len(), table.Row),
+	return fileOf(table)
+}
+
+// fileOf describes a table as its teammates see it.
+func fileOf(t *dataset.Dataset) *compare.File {
+	whole := ml.Card{Target: t.Target, Labels: t.Labels, Columns: t.Columns, Rows: t.Len()}
+	if t.Numbers != nil {
+		whole.Number = t.NumberCard()
 	}
+	card := whole.Redacted(0)
+	f := &compare.File{
+		Card: card, Name: "bo", Names: input.NamesOf(card.Columns), Constant: t.Constant, IsConstant: func(string) bool { return false },
+		HasTable: true, Standard: compare.Standardised(t.Columns, t.Len(), t.Row), Signature: compare.NewSignature(t.Columns, t),
+		Centroids: centroids.FromDataset(t, ml.MinRows, whole),
+	}
+	if f.Centroids != nil {
+		f.CentroidColumns = f.Centroids.ColumnsOf(card)
+	}
+	return f
+}
+
+func conflict(files ...*compare.File) string { return conflictWith(files, files[1]) }
+
+func conflictWith(files []*compare.File, f *compare.File) string {
+	return cmp.Or(compare.TargetConflict(files, f), compare.FeatureConflict(files, f))
 }
 
 func TestOtherScaleExcludesMemberOnlyOnEvidence(t *testing.T) {
@@ -54,16 +76,19 @@ func TestOtherScaleExcludesMemberOnlyOnEvidence(t *testing.T) {
 		"a logarithm":                {shop{"Ely", same, math.Log}, "log-transformed", ""},
 		"to the base 10":             {shop{"Ely", same, math.Log10}, "log-transformed", ""},
 		"in cents":                   {shop{"Ely", same, times(1000, 0)}, "same unit", ""},
-		"nine times as much":         {shop{"Ely", same, times(9, 0)}, "", ""},
+		"five times as much":         {shop{"Ely", same, times(5, 0)}, "", ""},
+		"in dozens":                  {shop{"Ely", same, times(12, 0)}, "same unit", ""},
+		"a market in another town":   {shop{"Rye", same, times(12, 0)}, "", ""},
+		"in cents in another town":   {shop{"Rye", same, times(100, 0)}, "same unit", ""},
 		"a kiosk":                    {shop{"Ely", times(0.2, 0), times(0.02, 0)}, "", "log-transformed"},
 		"a kiosk in another town":    {shop{"Rye", same, times(0.02, 0)}, "", "log-transformed"},
-		"columns in another unit":    {shop{"Ely", times(1000, 0), same}, "", "If the units differ"},
+		"columns in another unit":    {shop{"Ely", times(1000, 0), same}, "same unit", ""},
 		"standardised":               {shop{"Ely", standard, same}, "standardised", ""},
 		"from -3.5 to 4.5 by nature": {shop{"Ely", times(8.0/60, -4.8), same}, "", "If the units differ"},
 	} {
 		other := c.file(t, random)
 		for _, pair := range [][]*compare.File{{own, other}, {other, own}} {
-			why := compare.OtherScale(pair[0], pair[1])
+			why := conflict(pair[0], pair[1])
 			if !strings.Contains(why, c.stops) || (why == "") != (c.stops == "") {
 				t.Errorf("%s: got %q, want %q", name, why, c.stops)
 			}
@@ -74,20 +99,20 @@ func TestOtherScaleExcludesMemberOnlyOnEvidence(t *testing.T) {
 	}
 	modelFile := shop{"Ely", standard, same}.file(t, random)
 	modelFile.HasTable, modelFile.Standard = false, nil
-	if asked := fmt.Sprint(compare.Differences([]*compare.File{own, modelFile})); compare.OtherScale(own, modelFile) != "" || !strings.Contains(asked, "standardised") {
+	if asked := fmt.Sprint(compare.Differences([]*compare.File{own, modelFile})); conflict(own, modelFile) != "" || !strings.Contains(asked, "standardised") {
 		t.Errorf("without its table, that is only a question: %s", asked)
 	}
 }
 
-func TestShiftedOrScaledDataKeepsItsVote(t *testing.T) {
+func TestShiftedOrSlightlyScaledDataKeepsItsVote(t *testing.T) {
 	random := rand.New(rand.NewPCG(2, 2))
 	own := shop{"Ely", same, same}.file(t, random)
 	for range 60 {
-		factor := math.Pow(10, 8*random.Float64()-4)
-		moved := (61 + 500*random.Float64()) * float64(2*random.IntN(2)-1)
+		factor := math.Pow(7, 2*random.Float64()-1)
+		moved := (61 + 200*random.Float64()) * float64(2*random.IntN(2)-1)
 		for _, s := range []shop{{"Ely", times(factor, 0), times(factor, 0)}, {"Ely", times(1, moved), times(factor, 0)}} {
 			other := s.file(t, random)
-			if why := compare.OtherScale(own, other) + compare.OtherScale(other, own); why != "" {
+			if why := conflict(own, other) + conflict(other, own); why != "" {
 				t.Fatalf("%v times as large, or moved by %v: %s", factor, moved, why)
 			}
 		}

@@ -17,10 +17,9 @@ import (
 
 // A Mismatch records that a member's labels or numbers seem to mean something different from this node's.
 type Mismatch struct {
-	Text       string `json:"text"`                // message, shown after the member's name
-	Swapped    bool   `json:"stops,omitempty"`     // the member's labels are swapped, so its vote does not count
-	OtherCodes bool   `json:"coded,omitempty"`     // it codes labels differently (1/2 for 0/1); its vote counts only with --for anyone
-	FromFile   bool   `json:"from_file,omitempty"` // a test file showed it, and not this node's rows
+	Text     string `json:"text"`                // message, shown after the member's name
+	Swapped  bool   `json:"stops,omitempty"`     // the member's labels are swapped, so its vote does not count
+	FromFile bool   `json:"from_file,omitempty"` // a test file showed it, and not this node's rows
 
 	Says, Where string `json:",omitempty"` // an example of a swap: it predicts Says where the true label is Where
 }

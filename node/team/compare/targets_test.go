@@ -1,7 +1,6 @@
 package compare_test
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"strings"
 	"testing"
@@ -46,28 +45,6 @@ func TestSwappedClassesAreDetected(t *testing.T) {
 		{"too few rows", validationSetOf(1, 1, 0)[:8], ""},
 	} {
 		check(t, c.name, compare.CheckSwappedClasses(c.set, 1, []string{"a", "b", "c", "d"}, []int{0, 1, 2, 3}), c.want)
-	}
-}
-
-func TestDifferentClassEncodingIsDetected(t *testing.T) {
-	for _, c := range []struct {
-		name  string
-		near  float64
-		known [][]int
-		want  string
-	}{
-		{"1 and 2", 1, [][]int{{0, 1}, {1, 2}}, "has the classes 1, 2, and you have 0, 1,"},
-		{"other rows", 0.1, [][]int{{0, 1}, {1, 2}}, ""},
-		{"the same", 1, [][]int{{0, 1}, {1, 0}}, ""},
-		{"one more", 1, [][]int{{0, 1}, {0, 1, 2}}, ""},
-		{"two labels each", 1, [][]int{{0, 1}, {1, 2}, {0, 2}}, ""},
-		{"one label each", 1, [][]int{{0}, {1}}, ""},
-	} {
-		voters, doubt := compare.FindRecodedClasses(validationSetOf(c.near, 1, 2), []string{"0", "1", "2"}, c.known)
-		check(t, c.name, doubt, c.want)
-		if doubt.Swapped || doubt.OtherCodes != (fmt.Sprint(voters) == "[1]") {
-			t.Errorf("%s: %v, %+v", c.name, voters, doubt)
-		}
 	}
 }
 

@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -14,7 +15,8 @@ import (
 // false warning of any kind.
 const (
 	minUnitFactor  = 1.9 // smallest factor that may be a unit: a kilogram is 2.2 pounds
-	sureUnitFactor = 9   // two samples in the same unit hardly ever differ by this factor
+	sureUnitFactor = 9   // two samples of one population in the same unit hardly ever differ by this factor
+	hugeUnitFactor = 70  // nor do two populations by this one
 	maxApartShare  = 0.2 // two tables count as similar if at most this share of their columns have distant medians
 )
 
@@ -32,7 +34,8 @@ func isSimilar(a, b *ml.Column) bool {
 	return isNear(a, b) && max(wider, 1/wider) < 1.7
 }
 
-// unitFactor returns the conversion factor if two columns look like the same quantity in different units, or 0.
+// unitFactor returns the conversion factor if two columns look like the same quantity in different units, or 0. It is
+// infinite if their cells name different units.
 func unitFactor(a, b *ml.Column) float64 {
 	if !hasRange(a) || !hasRange(b) || a.Date != "" || b.Date != "" {
 		return 0
@@ -47,7 +50,7 @@ func unitFactor(a, b *ml.Column) float64 {
 	switch {
 	case a.Form.Unit != "" && b.Form.Unit != "":
 		if !strings.EqualFold(a.Form.Unit, b.Form.Unit) && !isSimilar(a, b) {
-			return sureUnitFactor
+			return math.Inf(1)
 		}
 	case (a.Form.Percent || b.Form.Percent) && times > 50: // 12% and 0.12 are read as the same
 	case times >= sureUnitFactor && b.Max-b.Min < minUnitFactor*(a.Max-a.Min): // another unit would also widen the range
@@ -83,13 +86,10 @@ func hasSimilarRows(own, f *File) bool {
 // sureUnitFactor counts only if both files have the same labels and otherwise similar data.
 func otherUnits(files []*File, f *File) (found []api.Difference) {
 	own := files[0]
-	if f.OtherTask != "" {
+	if f.OtherTask != "" || haveOneClassEach(own, f) {
 		return nil
 	}
-	if len(own.Labels) == 1 && len(f.Labels) == 1 && missing(own.Labels, f.Labels) == 1 {
-		return nil // each file has one class, and classes can differ widely: virginica's petals are ten times as wide as setosa's
-	}
-	alike := missing(own.Labels, f.Labels)+missing(f.Labels, own.Labels) == 0 && hasSimilarRows(own, f)
+	alike := hasSameClasses(own, f) && hasSimilarRows(own, f)
 	for j := range own.Columns {
 		a, b := &own.Columns[j], f.column(own.Columns[j].Name, own)
 		times := unitFactor(a, b)
@@ -98,6 +98,40 @@ func otherUnits(files []*File, f *File) (found []api.Difference) {
 		}
 	}
 	return found
+}
+
+// otherFeatureUnit returns why a feature surely has another unit in f than in this node's file, files[0], or "".
+func otherFeatureUnit(files []*File, f *File) string {
+	own := files[0]
+	if haveOneClassEach(own, f) {
+		return ""
+	}
+	for j := range own.Columns {
+		a, b := &own.Columns[j], f.column(own.Columns[j].Name, own)
+		times := unitFactor(a, b)
+		isSureIfAlike := times >= sureUnitFactor && hasSameClasses(own, f) && hasSimilarRows(own, f)
+		if (times >= hugeUnitFactor || isSureIfAlike) && areBothEndsScaled(a, b) && !liesBetween(files, a, b) {
+			return fmt.Sprintf(scaleConflict, a.Name, values(b), values(a), unitHint)
+		}
+	}
+	return ""
+}
+
+// areBothEndsScaled reports whether the ends of two ranges differ as their medians do, within a square root. In a skewed
+// column, or one with two modes, the medians alone can be far apart.
+func areBothEndsScaled(a, b *ml.Column) bool {
+	if a.Typical > b.Typical {
+		a, b = b, a
+	}
+	least := math.Sqrt(b.Typical / a.Typical)
+	isMinScaled := a.Min == 0 || b.Min/a.Min >= least
+	return isMinScaled && b.Max >= least*a.Max
+}
+
+// haveOneClassEach reports whether each of two files has a single class of its own. Classes can differ widely:
+// virginica's petals are ten times as wide as setosa's.
+func haveOneClassEach(a, b *File) bool {
+	return len(a.Labels) == 1 && len(b.Labels) == 1 && !hasSameClasses(a, b)
 }
 
 // liesBetween reports whether a third file's median lies well between the medians of two columns.

@@ -48,10 +48,6 @@ func (f Formula) Ensemble(ballots []vote.Ballot) vote.Result {
 // Personalize shifts the ensemble's prediction towards this node's own vote. The team argument must be the result of Ensemble for
 // the same ballots.
 func (f Formula) Personalize(ballots []vote.Ballot, team vote.Result) vote.Result {
-	if slices.ContainsFunc(ballots, func(b vote.Ballot) bool { return b.OtherCodes }) {
-		ballots = muteOtherCodes(ballots)
-		team = f.Ensemble(ballots)
-	}
 	own := slices.IndexFunc(ballots, func(b vote.Ballot) bool { return b.OwnRowScore > 0 })
 	if own < 0 {
 		return team
@@ -93,16 +89,6 @@ func minSelfWeight(own vote.Ballot, team vote.Result) float64 {
 		return 0
 	}
 	return 1 - limit/apart
-}
-
-func muteOtherCodes(ballots []vote.Ballot) []vote.Ballot {
-	ballots = slices.Clone(ballots)
-	for i := range ballots {
-		if ballots[i].OtherCodes {
-			ballots[i].Weight *= Negligible
-		}
-	}
-	return ballots
 }
 
 // selfShares divides the self weight among this node and the teammates trained on the same table (equal PoolID), in

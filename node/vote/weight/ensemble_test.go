@@ -41,7 +41,6 @@ func TestEnsembleProbabilities(t *testing.T) {
 		{"the own part", weight.Formula{SelfWeight: 0.5}, ballots{with(yes(0.2), mine), yes(1)}, 0.4},
 		{"it fades for labels of others", weight.Formula{SelfWeight: 1}, ballots{onlyNo, yes(1)}, 0.675},
 		{"unless the row is mine", weight.Formula{SelfWeight: 1, ForMe: true}, ballots{onlyNo, yes(1)}, 0},
-		{"other codes", weight.Formula{}, ballots{yes(0.2), with(yes(1), func(b *vote.Ballot) { b.OtherCodes = true })}, 0.2},
 	} {
 		c.f.Labels = 2
 		if got := answer(c.f, c.ballots).Shares[1]; math.Abs(got-c.want) > 0.001 {

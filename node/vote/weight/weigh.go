@@ -11,8 +11,7 @@
 //	credit      how well copies of its model score on the teammates' nearby rows; equal for all if nobody shares a model
 //	coverage    the share of its model's feature importance that the row has values for: [Importance]
 //	learned     fitted on rows with known targets: [ValidationSet.FitWeights], [ValidationSet.Stack]. It is Negligible
-//	            if the member shows leakage, swaps labels, or codes them differently (1/2 for 0/1). api.ForAnyone
-//	            tolerates different codes
+//	            if the member shows leakage or swaps labels
 //
 // The self weight is the share of the prediction reserved for this node's own vote. Teammates with the same table and credible
 // out-of-fold predictions get a part of it. Like the prediction interval, it is fitted on a [ValidationSet].
@@ -30,9 +29,8 @@ type Factors struct {
 	Similarity  float64 // the member's entry in Location.Weights: similarity x credit² in the package comment
 	Learned     float64
 	LearnedCap  float64 // caps Learned if the row lacks columns that the model relies on; 0 means no cap
-	OwnRowScore float64 // this field and the next two are copied to the vote.Ballot
+	OwnRowScore float64 // this field and the next are copied to the vote.Ballot
 	Foreignness float64
-	OtherCodes  bool
 
 	Fixed  *float64 // the weight that the user has chosen; if set, it replaces all other factors, with every method
 	CopyID int      // see ShareAmongCopies; only api.Auto uses it
@@ -40,7 +38,9 @@ type Factors struct {
 
 // Weigh returns b with its Weight set for a voting method, such as api.Auto. Live predictions and evaluations both use it.
 func Weigh(method string, b vote.Ballot, f Factors) vote.Ballot {
-	b.Weight, b.OwnRowScore, b.Foreignness, b.OtherCodes = 1, f.OwnRowScore, f.Foreignness, f.OtherCodes
+	b.Weight = 1
+	b.OwnRowScore = f.OwnRowScore
+	b.Foreignness = f.Foreignness
 	if f.Fixed != nil {
 		b.Weight = *f.Fixed
 		return b

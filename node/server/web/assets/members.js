@@ -61,7 +61,7 @@ const opened = new Set(); // ids
  * canVote reports whether a member votes now, itself or by what it has lent.
  * @param {Member} m
  */
-export const canVote = (m) => m.state === "online" || (m.state === "offline" && Boolean(m.copy || m.from_file || m.lent_answers));
+export const canVote = (m) => !m.excluded && (m.state === "online" || (m.state === "offline" && Boolean(m.copy || m.from_file || m.lent_answers)));
 
 /**
  * showMembers shows the reply of GET /members.
@@ -117,7 +117,7 @@ const baseline = ({ facts }, format) => (facts ? `(${baselineName(facts)}): ${fa
  */
 function drawRow(m, format) {
   const isOpen = opened.has(m.id), weight = canVote(m) ? weights.get(m.id) : undefined;
-  const isOn = (m.state === "online" && !m.down) || m.from_file;
+  const isOn = !m.excluded && ((m.state === "online" && !m.down) || m.from_file);
   const toggle = (/** @type {Event} */ { target }) => {
     if (getSelection()?.toString() && !(target instanceof Element && target.closest("button"))) return; // somebody is selecting the URL
     if (!opened.delete(m.id)) opened.add(m.id);
@@ -150,7 +150,7 @@ function labelledScore({ labelled_score: score }, format) {
 }
 
 /** @param {Member} m */
-const status = (m) => (m.from_file ? "from a file" : m.down ? "down" : versionStatus(m) ?? m.state);
+const status = (m) => (m.excluded ? "excluded" : m.from_file ? "from a file" : m.down ? "down" : versionStatus(m) ?? m.state);
 
 /**
  * lastSeen shows no time if it is midnight in UTC: after a restart, a node knows only the day.

@@ -176,6 +176,7 @@ export const versionStatus = ({ incompatible }) => incompatible && { older: "mus
 function condition(m) {
   if (m.from_file) return ["is-offline", "from a file"];
   if (m.state === "offline") return ["is-offline", versionStatus(m) ?? "offline"];
+  if (m.excluded) return ["is-muted", "excluded"];
   if (m.down) return ["is-down", "down"];
   if (m.isMuted) return ["is-muted", "muted"];
   return m.state === "online" ? ["is-online"] : ["is-muted", m.state];

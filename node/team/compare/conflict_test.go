@@ -1,0 +1,116 @@
+package compare_test
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"caucus/ml/dataset"
+	"caucus/node/team/compare"
+)
+
+func read(t *testing.T, csv string) *compare.File {
+	t.Helper()
+	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "kind", InTeam: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return fileOf(table)
+}
+
+// flowers has 300 rows of the given labels. The first label's flowers have the size class first, and so on.
+func flowers(t *testing.T, random *rand.Rand, first int, labels ...string) *compare.File {
+	csv := "length,width,kind\n"
+	for i := range 300 {
+		kind := i % len(labels)
+		csv += fmt.Sprintf("%.2f,%.2f,%s\n", 10+3*float64(first+kind)+random.NormFloat64(), 5+random.NormFloat64(), labels[kind])
+	}
+	return read(t, csv)
+}
+
+func TestOtherCodesExcludeButOtherClassesDoNot(t *testing.T) {
+	for _, c := range []struct {
+		name, ana, bo, cy string
+		first             int // bo's first size class
+		isExcluded        bool
+	}{
+		{name: "counted from 1", ana: "0 1", bo: "1 2", isExcluded: true},
+		{name: "three counted from 1", ana: "0 1 2", bo: "1 2 3", isExcluded: true},
+		{name: "signed", ana: "0 1", bo: "-1 1", isExcluded: true},
+		{name: "initials at another site", ana: "benign malignant", bo: "B M", first: 2, isExcluded: true},
+		{name: "truth values at another site", ana: "no yes", bo: "false true", first: 2, isExcluded: true},
+		{name: "three kinds of truth values", ana: "no yes", bo: "N Y", cy: "false true", isExcluded: true},
+		{name: "another language", ana: "small large", bo: "klein gross", isExcluded: true},
+		{name: "capitals", ana: "no yes", bo: "No Yes"},
+		{name: "an extra class", ana: "0 1", bo: "0 1 2"},
+		{name: "one class each", ana: "0", bo: "1", first: 1},
+		{name: "the next two classes", ana: "0 1", bo: "1 2", first: 1},
+		{name: "two other classes", ana: "small large", bo: "huge giant", first: 2},
+		{name: "a third member has all classes", ana: "0 1", bo: "1 2", cy: "0 1 2"},
+		{name: "three share out the classes", ana: "a b", bo: "c d", cy: "e f"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			random := rand.New(rand.NewPCG(1, 1))
+			files := []*compare.File{flowers(t, random, 0, strings.Fields(c.ana)...), flowers(t, random, c.first, strings.Fields(c.bo)...)}
+			if c.cy != "" {
+				files = append(files, flowers(t, random, 0, strings.Fields(c.cy)...))
+			}
+			for range 2 {
+				if why := conflict(files...); strings.Contains(why, "codes for the same classes") != c.isExcluded {
+					t.Errorf("got %q", why)
+				}
+				files[0], files[1] = files[1], files[0]
+			}
+		})
+	}
+}
+
+// matrix has 200 rows with the header feature0, feature1 and so on.
+func matrix(t *testing.T, width int, cell func(column int) float64) *compare.File {
+	var csv strings.Builder
+	for j := range width {
+		fmt.Fprintf(&csv, "feature%d,", j)
+	}
+	csv.WriteString("kind\n")
+	for i := range 200 {
+		for j := range width {
+			fmt.Fprintf(&csv, "%.3f,", cell(j))
+		}
+		fmt.Fprintln(&csv, []string{"no", "yes"}[i%2])
+	}
+	return read(t, csv.String())
+}
+
+func TestUnnamedFeaturesMustMeanTheSame(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 1))
+	counts := func(vocabulary []int) *compare.File { // words have Zipf's frequencies
+		return matrix(t, len(vocabulary), func(j int) float64 { return math.Floor(random.Float64() + 3/float64(5+vocabulary[j])) })
+	}
+	measurements := func(means ...float64) *compare.File {
+		return matrix(t, len(means), func(j int) float64 { return means[j] + random.NormFloat64() })
+	}
+	noise := func() *compare.File { return matrix(t, 200, func(int) float64 { return random.NormFloat64() }) }
+	vocabulary := random.Perm(200)
+	for _, c := range []struct {
+		name       string
+		ana, bo    *compare.File
+		isExcluded bool
+	}{
+		{"one vocabulary", counts(vocabulary), counts(vocabulary), false},
+		{"own vocabularies", counts(vocabulary), counts(random.Perm(200)), true},
+		{"own vocabularies of other sizes", counts(vocabulary), counts(random.Perm(170)), true},
+		{"columns that are all alike", noise(), noise(), false},
+		{"the same measurements", measurements(10, 20, 30, 40), measurements(10, 20, 30, 40), false},
+		{"one differs at another site", measurements(10, 20, 30, 40), measurements(10, 20, 30, 48), false},
+		{"two are swapped", measurements(10, 20, 30, 40), measurements(10, 30, 20, 40), true},
+		{"other measurements", measurements(10, 20, 30, 40), measurements(25, 50, 70, 40), true},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			if why := conflict(c.ana, c.bo); strings.Contains(why, "have no names") != c.isExcluded {
+				t.Errorf("got %q", why)
+			}
+		})
+	}
+}
