@@ -16,7 +16,9 @@ type BuiltIn interface {
 	MadeOf() string
 	// DistinctRows returns how many training rows it recognises.
 	DistinctRows() int
-	// SaveCopy writes it as a file for teammates, without row fingerprints and exact ranges.
+	// RestsOn reports whether each category, word and range in its file is that of at least minRows rows or persons.
+	RestsOn(minRows int) bool
+	// SaveCopy writes it as a file for teammates, without row fingerprints.
 	SaveCopy(w io.Writer) error
 }
 

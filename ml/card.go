@@ -67,6 +67,9 @@ type Column struct {
 	Cycles  []Cycle  `json:"cycles,omitempty" description:"parts of a date that are used as extra features: hour, weekday, month"`
 	Tells   int      `json:"tells,omitempty" description:"percentage of the target that this feature alone explains; absent if unknown"`
 
+	GapCost int  `json:"gap_cost,omitempty" description:"regression: by how many percent the MAE rises if this feature is missing"`
+	HasGaps bool `json:"has_gaps,omitempty" description:"regression: the value is missing in 5% of the training rows or more"`
+
 	Hidden int `json:"hidden,omitempty" description:"number of categories not listed: too rare to share, or too many"`
 	// Uses maps each text in Values and Unknown to its number of training rows, or of stated persons. It is never sent to other nodes, and is nil
 	// if the training table is not known.

@@ -64,6 +64,18 @@ func (e *Encoder) Sizes() []int {
 	return sizes
 }
 
+// Dates returns the indexes of the encoded features that are dates.
+func (e *Encoder) Dates() (indexes []int) {
+	next := 0
+	for _, c := range e.columns {
+		if c.Date != "" {
+			indexes = append(indexes, next)
+		}
+		next += c.Inputs()
+	}
+	return indexes
+}
+
 // Inputs returns the number of features that encode one cell of c.
 func (c Column) Inputs() int { return len((&Encoder{columns: []Column{c}}).Sizes()) }
 

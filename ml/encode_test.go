@@ -28,7 +28,7 @@ func TestModelAbstainsOnlyOnUnusableRows(t *testing.T) {
 		{"somewhat older", ml.Number(1), ml.Text("male"), ml.Number(110), ""},
 		{"a text for a number", ml.Number(1), ml.Text("male"), ml.Text("old"), "Age is text, but this model expects a number"},
 		{"a number for a text", ml.Number(1), ml.Number(0), ml.Number(29), "Sex is a number, but this model expects a category"},
-		{"another unit", ml.Number(1), ml.Text("male"), ml.Number(10_000), "Age 10000 is far outside the training data (21 to 69)"},
+		{"another unit", ml.Number(1), ml.Text("male"), ml.Number(10_000), "Age 10000 is far outside the training data (22 to 68)"},
 	} {
 		got := ask(t, m, ml.Row{test.class, test.sex, test.age})[0]
 		if !strings.HasPrefix(got.Abstain, test.reason) || got.Abstain != "" && test.reason == "" {
@@ -66,7 +66,7 @@ func TestModelAbstainsOnValuesFarOutsideTrainingRange(t *testing.T) {
 	for i, row := range rows {
 		column := m.Card().Columns[i%2]
 		x, _ := row[i%2].Number()
-		row[i%2] = ml.Number(x + 10*(column.Max-column.Min)*float64(i/2%2*2-1))
+		row[i%2] = ml.Number(x + 10*column.Extent().Width()*float64(i/2%2*2-1))
 	}
 	if n := abstains(rows); n < 950 {
 		t.Errorf("it abstains on only %d of 1000 rows with a value that is far away", n)
@@ -106,7 +106,7 @@ func TestInvalidInputValuesGetANote(t *testing.T) {
 		{"Sex", ml.Number(1), `unknown category "1" for Sex: choose one of male, female`},
 		{"Agee", ml.Number(1), `unknown feature "Agee": did you mean Age?`},
 		{"Age", ml.Text("old"), `Age must be a number, not "old"`},
-		{"Age", ml.Number(1e6), "Age 1000000 is far outside the training range (21 to 69)"},
+		{"Age", ml.Number(1e6), "Age 1000000 is far outside the training range (23 to 67)"},
 	} {
 		got := card.UnknownColumnNote(test.column)
 		if i := card.Find(test.column); i >= 0 {

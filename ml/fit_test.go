@@ -136,7 +136,7 @@ func TestSaveLoadKeepsPredictionsAndRejectsBadFiles(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !reflect.DeepEqual(loaded.Card(), m.Card()) {
+		if !reflect.DeepEqual(loaded.Card(), m.Card().WithExtremesOf(ml.Card{})) { // no extreme is saved
 			t.Errorf("%s: the card changed to %+v", kind, loaded.Card())
 		}
 		if !reflect.DeepEqual(ask(t, loaded, rowsOf(table)...), ask(t, m, rowsOf(table)...)) {

@@ -48,9 +48,9 @@ func TestLaterMonthsGetAWiderInterval(t *testing.T) {
 		return fmt.Sprintf("%d,%d,%.2f", 2020+i/48, 1+i/4%12, float64(i)+r.NormFloat64())
 	}), dataset.Options{}), "boost")
 	for _, card := range []ml.Card{m.Card(), m.Card().Redacted(0)} {
-		last, later := ml.Row{ml.Number(2023), ml.Number(12)}, ml.Row{ml.Number(2024), ml.Number(6)}
+		last, later := ml.Row{ml.Number(2023), ml.Number(11)}, ml.Row{ml.Number(2024), ml.Number(6)}
 		if most := card.ErrorBoundFor(last); most != card.Number.Most {
-			t.Errorf("the last month of the table is off by at most %.1f, not %.1f", most, card.Number.Most)
+			t.Errorf("the last month of the trimmed range is off by at most %.1f, not %.1f", most, card.Number.Most)
 		}
 		if off, most := math.Abs(ask(t, m, later)[0].Number-213), card.ErrorBoundFor(later); most < 0.6*off {
 			t.Errorf("half a year later it is off by %.1f, and says at most %.1f", off, most)

@@ -24,7 +24,7 @@ type Trimming struct {
 	extremes *extremes // nil unless this process has read the values
 }
 
-const maxTail = 1000
+const maxTail = 10
 
 func (t Trimming) isValid() bool {
 	return min(t.LowerTail, t.UpperTail) >= 0 && max(t.LowerTail, t.UpperTail) <= maxTail
@@ -51,6 +51,16 @@ func (c Column) WithExtremes(values []float64, units []int32) Column {
 		}
 	}
 	return c
+}
+
+// TrimmedMax returns the unrounded upper end of the trimmed range, or the minimum if there are too few units for that.
+func TrimmedMax(values []float64, units []int32, minRows int) float64 {
+	extremes := Column{}.WithExtremes(values, units).extremes
+	if span, _, ok := extremes.at(minRows); ok {
+		return span.High
+	}
+	lows, _ := smallest(values, nil, 1)
+	return lows[0]
 }
 
 // smallest returns the smallest values of sign*x in ascending order, one for each unit, and the number of units.
@@ -140,18 +150,37 @@ func (c Column) Trimmed(minRows int) Column {
 	c = c.rounded()
 	c.Support = k
 	c.Unbounded = !hasManyRows
-	c.LowerTail = tail(c.Typical-c.Min, c.Max-c.Typical, rank, c.extremes.units)
-	c.UpperTail = tail(c.Max-c.Typical, c.Typical-c.Min, rank, c.extremes.units)
-	if inner, _, ok := c.extremes.at(2 * rank); ok && hasManyRows { // many equal values mark the end of a scale
-		if inner.Low == span.Low {
-			c.LowerTail = 0
-		}
-		if inner.High == span.High {
-			c.UpperTail = 0
-		}
-	}
+	c.estimateTails(span, rank)
 	return c
 }
+
+// estimateTails sets the tails of c, whose range before rounding is span.
+func (c *Column) estimateTails(span Span, rank int) {
+	n := c.extremes.units
+	if c.Date != "" { // dates are spread evenly
+		c.LowerTail = roundTail(float64(rank) / float64(max(1, n-2*rank)))
+		c.UpperTail = c.LowerTail
+		return
+	}
+	// Values are skewed to the right more often than not, so only the lower tail is believed to be short.
+	lower, upper := c.Typical-c.Min, c.Max-c.Typical
+	width := c.Max - c.Min
+	c.LowerTail = roundTail(lower / width * tail(lower/upper, rank, n))
+	c.UpperTail = roundTail(max(upper/width, 0.5) * tail(max(upper/lower, 1), rank, n))
+	inner, _, ok := c.extremes.at(2 * rank)
+	if !ok || n < 20*rank {
+		return
+	}
+	if inner.Low == span.Low { // many equal values at the edge of a large sample mark the end of a scale
+		c.LowerTail = 0
+	}
+	if inner.High == span.High {
+		c.UpperTail = 0
+	}
+}
+
+// roundTail keeps one digit, since more would tell the number of values.
+func roundTail(widths float64) float64 { return min(RoundSignificant(widths, 1), maxTail) }
 
 func (c Column) roundedMedian() float64 {
 	if c.Date != "" {
@@ -172,19 +201,19 @@ func (c *Column) removeRange() {
 	c.Trimming = Trimming{extremes: c.extremes}
 }
 
-// tail estimates how far the most extreme of n values lies beyond the k-th, in widths of the trimmed range. near is the
-// distance from the median to that end of the range, and far to the other. It fits a log-normal distribution to the three
-// points. docs/development/decisions/diagnostics.md has the measurements.
-func tail(near, far float64, k, n int) float64 {
-	const minSigma, maxSigma = 0.01, 1
-	const noise = 4 // a range that spans few values may be narrow by chance
-	inside := max(1, n-2*k+1)
-	end := distuv.UnitNormal.Quantile(0.5 + float64(inside)/float64(2*(n+1)))
+// tail estimates how far the most extreme of n values lies beyond the k-th, as a multiple of that one's distance from the
+// median. skew is this distance, divided by that of the other end. It fits a log-normal distribution to the three points.
+// docs/development/decisions/diagnostics.md has the measurements.
+func tail(skew float64, k, n int) float64 {
+	const noise = 8 // a range that spans few values may be narrow by chance
+	inside := float64(max(1, n-2*k+1))
+	end := distuv.UnitNormal.Quantile(0.5 + inside/float64(2*(n+1)))
 	extreme := distuv.UnitNormal.Quantile(1 - 0.5/float64(n+1))
-	sigma := min(max(math.Log(near/far)/end, minSigma), maxSigma)
-	growth := math.Expm1(sigma*extreme)/math.Expm1(sigma*end) - 1
-	widths := max(near/(near+far), 0.5) * growth * (1 + noise/float64(inside))
-	return min(RoundSignificant(widths, 1), maxTail) // more digits would tell n
+	ratio := extreme / end // in a normal distribution
+	if sigma := (Span{-1, 1.5}).Clip(math.Log(skew) / end); sigma != 0 {
+		ratio = math.Expm1(sigma*extreme) / math.Expm1(sigma*end)
+	}
+	return (ratio - 1) * (1 + noise/inside)
 }
 
 // Extent estimates the range of all training values from the trimmed one. Without a range, both ends are the median.
@@ -216,6 +245,11 @@ func (c Card) Trimmed(minRows int) Card {
 	for j, column := range c.Columns {
 		if cmp.Or(column.Filled, c.Rows) > 0 { // other ranges are examples of an app, or from a teammate's card
 			c.Columns[j] = column.Trimmed(minRows)
+		}
+		if c.Later != nil && c.Later.Column == column.Name {
+			later := *c.Later
+			later.Until = later.lastDay(&c.Columns[j])
+			c.Later = &later
 		}
 	}
 	if c.Number != nil && (c.Rows > 0 || c.Number.extremes != nil) {

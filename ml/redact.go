@@ -19,6 +19,9 @@ const MinRows = 5
 // of fewer than max(minRows, MinRows) rows, trims the ranges to rest on as many, and rounds the numbers. Labels stay,
 // because predictions reveal them anyway.
 func (c Card) Redacted(minRows int) Card {
+	if c.Least == 0 { // otherwise it has been published already
+		c = c.Trimmed(minRows)
+	}
 	c.Least, c.Columns = max(minRows, MinRows), slices.Clone(c.Columns)
 	c.Facts = c.Facts.redacted(c.Least)
 	tooFew := func(rows int) bool { return rows > 0 && rows < c.Least } // 0 means that the count is unknown
@@ -28,21 +31,44 @@ func (c Card) Redacted(minRows int) Card {
 	}
 	for i := range c.Columns {
 		column := &c.Columns[i]
+		if c.Number != nil && column.hasGaps(c.Rows, c.Least) {
+			column.HasGaps = true
+		}
 		if c.isPrivate(column) {
 			column.removeValues()
 		}
 		if tooFew(cmp.Or(column.Filled, c.Rows)) {
 			column.removeRange()
 		}
-		if column.Uses == nil {
-			continue
-		}
-		isRare := func(word string) bool { return column.Uses[word] < c.Least }
-		before := len(column.Values) + len(column.Unknown)
-		column.Values, column.Unknown = without(column.Values, isRare), without(column.Unknown, isRare)
-		column.Hidden += before - len(column.Values) - len(column.Unknown)
+		*column = column.WithoutRareTexts(c.Least)
 	}
 	return c.Rounded()
+}
+
+// WithoutRareTexts returns c without the categories and missing-value texts that are known to have fewer than minRows rows.
+func (c Column) WithoutRareTexts(minRows int) Column {
+	if c.Uses == nil || minRows == 0 {
+		return c
+	}
+	isRare := func(word string) bool { return c.Uses[word] < minRows }
+	before := len(c.Values) + len(c.Unknown)
+	c.Values = without(c.Values, isRare)
+	c.Unknown = without(c.Unknown, isRare)
+	c.Hidden += before - len(c.Values) - len(c.Unknown)
+	c.Uses = maps.Clone(c.Uses)
+	maps.DeleteFunc(c.Uses, func(word string, _ int) bool { return isRare(word) })
+	return c
+}
+
+// hasGaps reports whether 5% of the rows, and minRows at least, are known to lack a value.
+func (c *Column) hasGaps(rows, minRows int) bool {
+	filled := c.Filled
+	if c.Text && c.Hidden == 0 {
+		for _, n := range c.Uses {
+			filled += n
+		}
+	}
+	return filled > 0 && rows-filled >= max(minRows, rows/20)
 }
 
 // CountPersons returns how many persons have each text in c.Uses. persons is equal for the rows of one person.
@@ -101,6 +127,7 @@ func (c *Column) removeValues() {
 	c.Values, c.Unknown, c.Cycles = nil, nil, nil
 	c.removeRange()
 	c.Tells, c.Empty = 0, false
+	c.HasGaps = false
 }
 
 // HasRange reports whether the column's Min and Max are known.

@@ -101,6 +101,7 @@ func (h *Host) openModelAndTest(ctx context.Context, d draft, model spec, past h
 	if err := h.restrict(&d, model); err != nil {
 		return d, err
 	}
+	d.addExtremes()
 	if err := checkID(&d, model); err != nil {
 		return d, err
 	}

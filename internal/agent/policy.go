@@ -8,6 +8,7 @@ import (
 
 	"caucus/internal/advice"
 	"caucus/internal/settings"
+	"caucus/ml"
 	"caucus/node/export"
 	"caucus/node/model/lent"
 )
@@ -26,6 +27,7 @@ func (h *Host) addExportPolicy(ctx context.Context, d *draft, wanted spec, past 
 // notebooks alike. If d.Policy refuses it, d.NotLent says why.
 func (h *Host) applyExportPolicy(ctx context.Context, d *draft, wanted spec) error {
 	d.MinRows = wanted.Groups
+	d.Policy = d.Policy.WithGroups(d.Model, wanted.StatedMinRows())
 	if err := h.addRowIDs(d, wanted); err != nil {
 		return err
 	}
@@ -106,11 +108,12 @@ func exportNode(l *settings.Last) export.Node {
 func (h *Host) makeCopy(ctx context.Context, d *draft, wanted spec) (err error) {
 	running := wanted.running
 	lendsModel := wanted.Answers == "" && d.parent.lentCount == 0
+	keepsCopy := running != nil && (running.Settings.StatedMinRows() == wanted.StatedMinRows() || !ml.IsBuiltIn(d.Model))
 	switch {
 	case !wanted.Lend && wanted.Answers != "":
 		d.NotLent = fmt.Errorf("your predictions for %s are not lent. %w", filepath.Base(wanted.Answers), advice.Lend)
 	case !wanted.Lend:
-	case lendsModel && running != nil:
+	case lendsModel && keepsCopy:
 		d.LentFile = running.config.LentFile
 		d.NotLent = running.config.NotLent
 	case lendsModel:

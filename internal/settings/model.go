@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"caucus/cluster/state"
+	"caucus/ml"
 	"caucus/node/model/upstream/contract"
 	"caucus/node/model/upstream/curl"
 )
@@ -34,6 +35,14 @@ func (s Settings) HasFlowers() bool { return s.meaning(Data) == Flowers }
 
 // HasTable reports whether s names a file or folder of training data.
 func (s Settings) HasTable() bool { return s.Data != "" && s.Data != Flowers }
+
+// StatedMinRows returns the value of Groups if the user has stated it, or 0. Built-in models pool rarer categories.
+func (s Settings) StatedMinRows() int {
+	if !s.Has(Groups) || s.Groups == 0 {
+		return 0
+	}
+	return max(s.Groups, ml.MinRows)
+}
 
 // Contract returns the settings that say how to read an app's reply.
 func (s Settings) Contract() contract.Settings {

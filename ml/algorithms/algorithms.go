@@ -26,6 +26,7 @@ type Data struct {
 	Words       [][]string  // for each row, the words of its free texts; nil if the table has none
 	Units       []int32     // for cross-validation: rows with the same id share a fold; nil if rows are independent
 	Keys        []uint64    // for cross-validation: a hash per row, the lowest are held out first; nil for a random split
+	Dates       []int       // indexes of the columns that hold dates
 	Individuals []int32     // rows with the same id count once towards MinRows; nil if each row counts
 	MinRows     int         // limits that a model stores rest on so many rows; ml.MinRows at least
 	IsEmbedding bool        // the rows are image embeddings; this package does not read the field

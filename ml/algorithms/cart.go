@@ -249,7 +249,7 @@ func limitRows(d Data, limit int, random *rand.Rand) Data {
 	for _, i := range random.Perm(len(d.X)) {
 		rows[d.Label(i)] = append(rows[d.Label(i)], i)
 	}
-	s := Data{Labels: d.Labels, Categories: d.Categories, MinRows: d.MinRows, scale: d.scale}
+	s := Data{Labels: d.Labels, Categories: d.Categories, Dates: d.Dates, MinRows: d.MinRows, scale: d.scale}
 	for _, r := range rows {
 		for _, i := range r[:(len(r)*limit+len(d.X)-1)/len(d.X)] {
 			s.X = append(s.X, d.X[i])

@@ -41,14 +41,14 @@ func newInputs(d Data, knots int) inputs {
 	for j, n := range d.Categories {
 		values = values[:0]
 		for _, row := range d.X {
-			values = append(values, max(-1e100, min(row[j], 1e100))) // clip, so that squares stay finite
+			if v := row[j]; !math.IsNaN(v) && (n == 0 || v >= 0 && v < float64(n)) {
+				values = append(values, finite.Clip(v))
+			}
 		}
 		if n == 0 {
-			limits := limitsOf(values, d)
-			in[j].Ramps = newRamps(slices.DeleteFunc(values, math.IsNaN), knots, limits)
+			in[j].Ramps = newRamps(values, knots)
 			continue
 		}
-		values = slices.DeleteFunc(values, func(v float64) bool { return !(v >= 0 && v < float64(n)) })
 		in[j].Shares = make([]float64, n)
 		for _, v := range values {
 			in[j].Shares[int(v)] += 1 / float64(len(values))
@@ -57,30 +57,11 @@ func newInputs(d Data, knots int) inputs {
 	return in
 }
 
-// limitsOf returns the range to which a column of d is clipped. Predictions would reveal its true extremes, so it is
-// estimated from the trimmed range. It is infinite if there is none.
-func limitsOf(values []float64, d Data) ml.Span {
-	known := slices.DeleteFunc(slices.Clone(values), math.IsNaN)
-	if len(known) == 0 {
-		return ml.Span{}
-	}
-	slices.Sort(known)
-	c := ml.Column{Min: known[0], Max: known[len(known)-1], Typical: known[len(known)/2]}
-	c = c.WithExtremes(values, d.Individuals).Trimmed(d.MinRows)
-	if !c.HasRange() {
-		return ml.Span{Low: math.Inf(-1), High: math.Inf(1)}
-	}
-	return c.Extent()
-}
+// finite keeps the squares of values finite.
+var finite = ml.Span{Low: -1e100, High: 1e100}
 
-// unclipped keeps standardised values finite where they have no limits.
-var unclipped = ml.Span{Low: -1e5, High: 1e5}
-
-// newRamps returns a piecewise linear basis for a column, with knots at quantiles. It clips and sorts values in place.
-func newRamps(values []float64, knots int, limits ml.Span) []ramp {
-	for i, v := range values {
-		values[i] = limits.Clip(v)
-	}
+// newRamps returns a piecewise linear basis for a column, with knots at quantiles. It sorts values in place.
+func newRamps(values []float64, knots int) []ramp {
 	slices.Sort(values)
 	if len(values) == 0 || values[0] == values[len(values)-1] {
 		return nil
@@ -94,14 +75,6 @@ func newRamps(values []float64, knots int, limits ml.Span) []ramp {
 	}
 	if last > low {
 		ramps = append(ramps, newRamp(values, last, high))
-	}
-	for i, r := range ramps { // the outer ones end at the limits, and not at the extremes
-		if r.Low == low {
-			ramps[i].Low = max(limits.Low, r.Mean+unclipped.Low/r.Scale)
-		}
-		if r.High == high {
-			ramps[i].High = min(limits.High, r.Mean+unclipped.High/r.Scale)
-		}
 	}
 	return ramps
 }

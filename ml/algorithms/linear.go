@@ -37,18 +37,8 @@ func (m *linear) fit(ctx context.Context, d Data, o Options) error {
 		r.weights[j] = round(w)
 	}
 	m.Weights = slices.Collect(slices.Chunk(r.weights, r.width))
+	m.Inputs.moveEnds(d)
 	return nil
-}
-
-// targetLimits returns the limits of the standardised target.
-func targetLimits(d Data) [2]float64 {
-	numbers := make([]float64, len(d.Numbers))
-	for i, x := range d.Numbers {
-		numbers[i] = d.scale.Mean + d.scale.Deviation*x
-	}
-	limits := limitsOf(numbers, d)
-	standardised := func(x float64) float64 { return unclipped.Clip((x - d.scale.Mean) / d.scale.Deviation) }
-	return [2]float64{standardised(limits.Low), standardised(limits.High)}
 }
 
 // dot returns the dot product of weights and a sparse row.

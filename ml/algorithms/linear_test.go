@@ -19,13 +19,18 @@ func TestLinearClampsInputsAndPredictionsToTrainingRange(t *testing.T) {
 	m := fit(t, "linear", d)
 	for _, c := range []struct{ a, b, want float64 }{
 		{2.5, 4, 17},
-		{50, 1, 23},          // a counts as 10
-		{10, 10, 30},         // no answer was higher
 		{math.NaN(), 0, 6.7}, // a counts as its mean
 	} {
 		if got := m.Predict([][]float64{{c.a, c.b}}, nil)[0][0]; !(math.Abs(got-c.want) < 0.1) {
 			t.Errorf("%v and %v: got %.2f, want %v", c.a, c.b, got, c.want)
 		}
+	}
+	far := m.Predict([][]float64{{50, 1}, {5000, 1}, {50, 50}, {5000, 5000}}, nil)
+	if far[0][0] != far[1][0] || far[0][0] < 23 || far[0][0] > 40 { // a was at most 10
+		t.Errorf("a feature is not clipped near its range: %v", far[:2])
+	}
+	if far[2][0] != far[3][0] || far[2][0] < 30 || far[2][0] > 45 { // no target was above 30
+		t.Errorf("the prediction is not clipped near its range: %v", far[2:])
 	}
 }
 

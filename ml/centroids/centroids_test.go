@@ -50,9 +50,18 @@ func TestCentroidsMatchPythonReference(t *testing.T) {
 		if !slices.Equal(sorted(s.Rows), sorted(c.Sizes)) {
 			t.Errorf("case %d: groups of %v rows, want %v", n, s.Rows, c.Sizes)
 		}
+		var means [][]float64 // scaled by the exact ranges, as in the reference
+		for _, published := range s.Means {
+			var scaled []float64
+			for j, column := range s.ColumnsOf(ml.Card{Columns: table.Columns}) {
+				exact := table.Columns[j]
+				scaled = append(scaled, (centroids.Unscale(&column, published[j])-exact.Min)/(exact.Max-exact.Min))
+			}
+			means = append(means, scaled)
+		}
 		for _, want := range c.Means {
-			if !slices.ContainsFunc(s.Means, func(got []float64) bool {
-				return slices.EqualFunc(got, want, func(x, y float64) bool { return math.Abs(x-y) < 0.0015 })
+			if !slices.ContainsFunc(means, func(got []float64) bool {
+				return slices.EqualFunc(got, want, func(x, y float64) bool { return math.Abs(x-y) < 0.0025 })
 			}) {
 				t.Errorf("case %d: no group has the means %v", n, want)
 			}
@@ -88,7 +97,9 @@ func TestMeanRowIsTheCentroidOfARowsCluster(t *testing.T) {
 	table := read(t, csv, dataset.Options{})
 	s := centroids.FromDataset(table, 0, ml.Card{Columns: table.Columns})
 	for i := range table.Len() {
-		if got, want := fmt.Sprint(s.MeanRow(table.Columns, s.ClusterOf(i))), []string{"[red 11]", "[blue 29]"}[i%2]; got != want {
+		mean := s.MeanRow(s.ColumnsOf(ml.Card{Columns: table.Columns}), s.ClusterOf(i))
+		weight, _ := mean[1].Number()
+		if got, want := fmt.Sprintf("%v %.0f", mean[0], weight), []string{"red 11", "blue 29"}[i%2]; got != want {
 			t.Errorf("row %d is in a group around %s, want %s", i, got, want)
 		}
 	}
@@ -123,7 +134,7 @@ func TestCentroidsMatchRedactedCardAndIdentifyTable(t *testing.T) {
 		t.Fatal(err)
 	}
 	mean := sent.MeanRow(sent.ColumnsOf(card.Redacted(0)), s.ClusterOf(1))
-	if weight, _ := mean[1].Number(); math.Abs(weight-210.5) > 0.11 || len(sent.Means[0]) != 3 {
+	if weight, _ := mean[1].Number(); math.Abs(weight-210.5) > 2.2 || len(sent.Means[0]) != 3 {
 		t.Errorf("a member reads %v in %s", mean, b)
 	}
 	// A stored card may have means in the exact range, and of all categories.
@@ -131,7 +142,7 @@ func TestCentroidsMatchRedactedCardAndIdentifyTable(t *testing.T) {
 	if !s.SameTable(&sent) || !s.SameTable(stored) || !stored.SameTable(s) {
 		t.Errorf("%+v does not know its own table", s)
 	}
-	other := read(t, strings.Replace(csv, "mauve,210.5", "mauve,200", 1), dataset.Options{})
+	other := read(t, strings.Replace(csv, "mauve,210.5", "mauve,150", 1), dataset.Options{})
 	if s.SameTable(centroids.FromDataset(other, 0, card)) {
 		t.Error("another table is taken for the same")
 	}
@@ -256,8 +267,8 @@ func TestCentroidMinimumSizeCountsPersonsNotRows(t *testing.T) {
 	if len(patients) < 4 || slices.ContainsFunc(patients, func(group []int) bool { return len(group) < 5 }) {
 		t.Errorf("the groups have the patients %v", patients)
 	}
-	if slices.ContainsFunc(s.Means, func(means []float64) bool { return means[2] != s.Means[0][2] }) {
-		t.Errorf("only four patients have a lab value, but the means differ in it: %v", s.Means)
+	if means := s.ColumnMeans(card, "lab"); means != nil {
+		t.Errorf("only four patients have a lab value, but it has the means %v", means)
 	}
 	if s := centroids.FromDataset(table, 41, card); s != nil {
 		t.Errorf("40 patients form groups of 41: %v", s.Rows)

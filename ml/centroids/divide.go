@@ -51,7 +51,7 @@ func SharedConstants(t *dataset.Dataset) (shared []ml.Column) {
 }
 
 func isAlike(a, b ml.Column) bool {
-	return a.Name == b.Name && a.Text == b.Text && a.Min == b.Min && a.Max == b.Max && slices.Equal(a.CommonCategories(), b.CommonCategories())
+	return a.Name == b.Name && a.Text == b.Text && a.Extent() == b.Extent() && slices.Equal(a.CommonCategories(), b.CommonCategories())
 }
 
 // setColumns stores columns in s, keeping only their common categories. It is needed when s.Means was computed from other
@@ -74,7 +74,7 @@ func redacted(columns []ml.Column, minRows int) []ml.Column {
 func sharedColumns(columns []ml.Column, minRows int) []ml.Column {
 	list := redacted(columns, minRows)
 	for j, c := range columns {
-		if c.HasRange() && !list[j].HasRange() {
+		if (c.HasRange() || c.Support > 0) && !list[j].HasRange() && list[j].Support == 0 {
 			list[j] = ml.Column{Name: fmt.Sprintf("(column %d is not told)", j+1), Text: true}
 		}
 	}
@@ -182,6 +182,8 @@ func divide(columns []ml.Column, n int, row func(int) ml.Row, least minSize) *Se
 		ranged[j].Filled = 0
 	}
 	ranged = redacted(ranged, minRows)
+	untrimmed := withUntrimmedRanges(visible, ranged, columns, minRows)
+	var blanked [][]float64    // means in the untrimmed ranges
 	var unredacted [][]float64 // means in the exact ranges, and of all categories
 	var unblanked [][]float64  // means in the rounded ranges, even of very few values
 	withoutCycles := func(means []float64) []float64 { return means[:len(means)-2*len(s.Cycles)] }
@@ -192,6 +194,7 @@ func divide(columns []ml.Column, n int, row func(int) ml.Row, least minSize) *Se
 		}
 		unredacted = append(unredacted, withoutCycles(roundedMeans(group)))
 		unblanked = append(unblanked, withoutCycles(s.means(ranged, cells)))
+		blanked = append(blanked, withoutCycles(s.means(untrimmed, blankSparseColumns(untrimmed, cells, group, least))))
 		means := s.means(visible, blankSparseColumns(visible, cells, group, least))
 		for k := range slices.Backward(s.Cycles) {
 			last := len(means) - 2
@@ -204,8 +207,19 @@ func divide(columns []ml.Column, n int, row func(int) ml.Row, least minSize) *Se
 			s.groupOf[i] = group
 		}
 	}
-	s.variants = []*Set{{Rows: s.Rows, Means: unredacted}, {Rows: s.Rows, Means: unblanked}}
+	s.variants = []*Set{{Rows: s.Rows, Means: unredacted}, {Rows: s.Rows, Means: unblanked}, {Rows: s.Rows, Means: blanked}}
 	return s
+}
+
+// withUntrimmedRanges returns the visible columns with the numeric ones of minRows values taken from untrimmed.
+func withUntrimmedRanges(visible, untrimmed, exact []ml.Column, minRows int) []ml.Column {
+	columns := slices.Clone(visible)
+	for j, c := range exact {
+		if !c.Text && c.Filled >= minRows {
+			columns[j] = untrimmed[j]
+		}
+	}
+	return columns
 }
 
 // blankSparseColumns returns a copy of a group's rows in which numeric columns with too few values are blanked.
@@ -278,7 +292,7 @@ func features(columns []ml.Column, row ml.Row) []float64 {
 			if !ok {
 				x = c.Typical
 			}
-			features = append(features, min(max((x-c.Min)/max(c.Max-c.Min, math.SmallestNonzeroFloat64), 0), 1))
+			features = append(features, scale(c, x))
 			continue
 		}
 		for _, word := range c.CommonCategories() {

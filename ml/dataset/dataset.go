@@ -197,6 +197,7 @@ func choose(rows *tablefile.Table, o Options) (*Dataset, error) {
 	}
 	t.scoreColumns()
 	f.groupRows(t)
+	t.findExtremes()
 	f.noteDates(t)
 	canonical := ml.Card{Target: t.Target, Labels: t.Labels, Columns: t.Columns}.Canonical()
 	t.Target, t.Labels, t.Columns = canonical.Target, canonical.Labels, canonical.Columns

@@ -212,15 +212,6 @@ func (f *file) readNumbers(t *Dataset, c *table.Column) error {
 	return nil
 }
 
-// NumberCard describes the target of a regression. It returns nil for classification.
-func (t *Dataset) NumberCard() *ml.NumberCard {
-	if t.Numbers == nil {
-		return nil
-	}
-	sorted := slices.Sorted(slices.Values(t.Numbers))
-	return &ml.NumberCard{Min: sorted[0], Max: sorted[len(sorted)-1], Typical: sorted[len(sorted)/2], Form: t.form}
-}
-
 // TargetText returns the target value of row i as text.
 func (t *Dataset) TargetText(i int) string {
 	if t.Numbers != nil {

@@ -188,6 +188,7 @@ func baseline(d algorithms.Data) []float64 {
 func only(d algorithms.Data, rows []int) algorithms.Data {
 	d.X, d.Y, d.Numbers, d.Words = table.Pick(d.X, rows), table.Pick(d.Y, rows), table.Pick(d.Numbers, rows), table.Pick(d.Words, rows)
 	d.Units, d.Keys = table.Pick(d.Units, rows), table.Pick(d.Keys, rows)
+	d.Individuals = table.Pick(d.Individuals, rows)
 	return d
 }
 
@@ -199,6 +200,7 @@ func onlyInputs(d algorithms.Data, inputs []int) algorithms.Data {
 	}
 	d.Categories = table.Pick(d.Categories, inputs)
 	d.Words = nil
+	d.Dates = nil
 	return d
 }
 

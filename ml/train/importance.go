@@ -34,6 +34,8 @@ type permutationTest struct {
 
 	errors, baselineErrors []float64 // squared error on each tested row, for the model and for the constant baseline
 	permutedErrors         []float64 // for each entry of tried, the total error with that column permuted
+
+	gaps gapTest
 }
 
 func newPermutationTest(t *dataset.Dataset, d algorithms.Data) *permutationTest {
@@ -49,6 +51,7 @@ func (r *permutationTest) try(c algorithms.Classifier, unseen algorithms.Data) {
 		return
 	}
 	r.errors = append(r.errors, squaredErrors(c.Predict(d.X, d.Words), d)...)
+	r.gaps.try(c, d, r.columns, r.tried)
 	r.baselineErrors = append(r.baselineErrors, squaredErrors(slices.Repeat([][]float64{baseline(r.sample)}, len(d.X)), d)...)
 	others := only(r.sample, rand.New(rand.NewPCG(uint64(len(r.errors)), 0)).Perm(len(r.sample.X)))
 	for k, column := range r.tried {

@@ -36,12 +36,13 @@ func CrossValPredict(ctx context.Context, t *dataset.Dataset, m ml.Model, blur f
 	if blur == nil && IsFittedOn(m, t) {
 		return OutOfFold{Rows: f.outOfFold.rows, Answers: f.calibration.predictions(t, f.outOfFold.answers)}, nil
 	}
-	encoder := ml.NewEncoder(t.Columns)
-	sample, d, folds := validationSample(t, encoder, timeOrderOf(ctx, t, m))
-	ours := f != nil && len(f.card.Labels) == d.Labels
+	ours := f != nil && len(f.card.Labels) == len(t.Labels)
 	if !ours {
 		f = Untuned
 	}
+	encoder := f.encoderFor(t)
+	sample, d, folds := validationSample(t, encoder, timeOrderOf(ctx, t, m))
+	d = f.pool(d)
 	fitterOf := func(int) fitter { return f.refit }
 	if !ours && d.Labels != 1 { // on some tables, the default mix is far worse than Auto
 		search := newEnsembleSearch(d, folds, algorithms.Options{})
@@ -106,7 +107,7 @@ func validationSample(t *dataset.Dataset, encoder *ml.Encoder, order *TimeOrder)
 // held out together with them. m must be fitted on t. Each fit lacks at most about a fifth of the table.
 func HoldOut(ctx context.Context, t *dataset.Dataset, m ml.Model, rows []int) (map[int]ml.Prediction, error) {
 	f := m.(*Model)
-	d := encode(ml.NewEncoder(t.Columns), t, sampleOf(t.Len(), t.Len()))
+	d := f.pool(encode(f.encoderFor(t), t, sampleOf(t.Len(), t.Len())))
 	isAsked := make([]bool, t.Len())
 	for _, row := range rows {
 		isAsked[row] = true

@@ -40,6 +40,7 @@ type modelFile[Card, Classifier any] struct {
 	Trained     []uint32    `json:"trained"`
 	Vocabulary  []string    `json:"vocabulary,omitempty"`
 	Classifier  Classifier  `json:"classifier"`
+	MinRows     int         `json:"min_rows,omitempty"`
 
 	Spelling ml.Spelling `json:"spelling,omitzero"`
 }
@@ -66,6 +67,7 @@ func (m *Model) Save(w io.Writer) error {
 		Format:      fileFormat,
 		Version:     modelfile.Format,
 		Card:        m.card,
+		MinRows:     m.minRows,
 		Calibration: m.calibration,
 		Trained:     m.trained,
 		Vocabulary:  m.classifier.Vocabulary,
@@ -118,6 +120,7 @@ func Load(r io.Reader) (*Model, error) {
 		return nil, err
 	}
 	m := &Model{card: card, encoder: ml.NewEncoder(card.Columns), classifier: newWithWords(classifier, f.Vocabulary), calibration: f.Calibration, trained: f.Trained}
+	m.minRows = f.MinRows
 	if err := m.check(); err != nil {
 		return nil, fmt.Errorf("the model file is damaged: %w", err)
 	}

@@ -1,7 +1,6 @@
 package train
 
 import (
-	"cmp"
 	"context"
 	"math"
 	"slices"
@@ -22,7 +21,7 @@ type timeSplit struct {
 	errors []float64 // the prediction error for each entry of rows
 }
 
-func newTimeSplit(t *dataset.Dataset) *timeSplit {
+func newTimeSplit(t *dataset.Dataset, minRows int) *timeSplit {
 	l := &timeSplit{}
 	if l.rows, l.card.Column, l.card.Days = t.Newest(); l.rows == nil {
 		return l
@@ -31,7 +30,7 @@ func newTimeSplit(t *dataset.Dataset) *timeSplit {
 	if t.Numbers != nil {
 		l.card.Trend = math.Abs(slope(dates, t.Numbers)) * l.card.Days
 	}
-	l.card.Until = dates[slices.MaxFunc(l.rows, func(a, b int) int { return cmp.Compare(dates[a], dates[b]) })]
+	l.card.Until = ml.TrimmedMax(dates, t.Individuals, minRows)
 	if isColumn := slices.Contains(ml.Names(t.Columns), l.card.Column); isColumn { // exact dates, not periods such as year + month
 		step := 7 * math.Ceil(l.card.Days/20/7) // round up, so that the card does not reveal the date of a single row
 		l.card.Until = step * math.Ceil(l.card.Until/step)

@@ -29,6 +29,7 @@ type Options struct {
 	Params     map[string]float64 // hyperparameters; absent ones have defaults
 	Save       bool               // fail early with ErrTooLarge if the model would be too large to save
 	MaxNumbers int                // fail early with ErrTooLarge if the fitted model would store more numbers than this; 0: no limit
+	MinRows    int                // categories and words of fewer rows or persons count as missing; 0: all are learnt
 
 	// Progress, if not nil, is called with the finished fraction, from 0 to 1. Kinds other than Auto report only 1.
 	Progress func(part float64)
@@ -47,6 +48,7 @@ type Model struct {
 	classifier  *withWords
 	calibration calibration
 	trained     []uint32 // fingerprints of the rows that it was fitted on, sorted
+	minRows     int      // see Options.MinRows
 
 	// The following fields are not saved in the model file.
 	params    map[string]float64            // the hyperparameters, for refitting
@@ -99,14 +101,20 @@ func New(ctx context.Context, t *dataset.Dataset, o Options) (*Model, error) {
 	if err := o.check(); err != nil {
 		return nil, err
 	}
-	m := &Model{params: o.Params, table: weak.Make(t)}
+	m := &Model{params: o.Params, minRows: o.MinRows, table: weak.Make(t)}
 	m.card = ml.Card{Kind: o.Kind, Target: t.Target, Labels: t.Labels, Columns: t.Columns, Number: t.NumberCard(), Rows: t.Len(), LeftOut: t.LeftOut}
 	m.card.Spelling = t.Spelling
+	m.card = m.card.Trimmed(o.MinRows)
+	m.card.Columns = pooled(m.card.Columns, o.MinRows)
+	if err := checkPooled(m.card.Columns, o.MinRows); err != nil {
+		return nil, err
+	}
 	m.encoder = ml.NewEncoder(m.card.Columns)
-	data := encode(ml.NewEncoder(t.Columns), t, sampleOf(t.Len(), t.Len()))
+	data := encode(m.encoderFor(t), t, sampleOf(t.Len(), t.Len()))
 	data.Keys = keysIfLarge(t)
 	m.trained = fingerprints(data)
-	later := newTimeSplit(t)
+	data = m.pool(data)
+	later := newTimeSplit(t, o.MinRows)
 	importance := newPermutationTest(t, data)
 	m.order = FindTimeOrder(ctx, t)
 	m.card.ConsecutiveFolds = m.order != nil
@@ -128,6 +136,7 @@ func New(ctx context.Context, t *dataset.Dataset, o Options) (*Model, error) {
 		return nil, err
 	}
 	m.facts = importance.result(ctx, m.card.Facts)
+	importance.gaps.writeTo(m.card.Columns)
 	m.isSmall = m.hasSmallTable()
 	if o.Progress != nil {
 		o.Progress(1)
@@ -217,6 +226,9 @@ func predictAll(ctx context.Context, c algorithms.Classifier, d algorithms.Data)
 func encode(e *ml.Encoder, t *dataset.Dataset, rows []int) algorithms.Data {
 	d := algorithms.Data{Y: table.Pick(t.Y, rows), Numbers: table.Pick(t.Numbers, rows), Labels: len(t.Labels), Categories: e.Sizes()}
 	d.Units, d.IsEmbedding = table.Pick(t.Units, rows), ml.Card{Columns: t.Columns}.IsImageModel()
+	d.Individuals = table.Pick(t.Individuals, rows)
+	d.Dates = e.Dates()
+	d.Individuals = table.Pick(t.Individuals, rows)
 	hasWords := slices.ContainsFunc(t.Columns, ml.Column.IsFreeText)
 	d.X = make([][]float64, 0, len(rows))
 	row := make(ml.Row, len(t.Columns)) // reused: allocating one per row would need a third more memory

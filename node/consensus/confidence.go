@@ -30,7 +30,7 @@ const (
 	TooFewVotes               // at most half of the team answered
 	SkippedVotes              // slow members were skipped, and could change the prediction
 	Implausible               // a feature is far outside every known training range
-	KeyFeatureMissing         // voters with half of the weight or more lack a feature that they rely on
+	KeyFeatureMissing         // voters with much of the weight lack a feature that they rely on
 	NoKnownValue              // no voter got a value that it knows
 	ExpertOffline             // see Round.Expert
 	Extrapolation             // the row is outside the training range of the heaviest voter
@@ -81,6 +81,9 @@ func (a assessment) aboutInput() Doubt {
 	}
 	if names := a.missingKeyFeatures(); names != nil {
 		return Doubt{Cause: KeyFeatureMissing, Features: names}
+	}
+	if a.Gaps != nil {
+		return Doubt{Cause: KeyFeatureMissing, Features: a.Gaps}
 	}
 	knowsValue := func(v Voter) bool { return v.Voted(a.Row) && v.Ballots[a.Row].MissingShare < 1-weight.Negligible }
 	switch {
@@ -175,6 +178,23 @@ func (a assessment) missingKeyFeatures() (names []string) {
 		}
 	}
 	if share < 0.5 {
+		return nil
+	}
+	return names
+}
+
+// unmeasuredGaps returns the feature without which each voter's interval does not hold, or nil if those voters have little
+// weight.
+func (a assessment) unmeasuredGaps() (names []string) {
+	const minShare = 0.2
+	share := 0.0
+	for i := range a.round.Voters {
+		if v := &a.round.Voters[i]; v.Gaps != nil && v.Gaps[a.Row] != "" && a.VoterWeights[i] > 0 {
+			share += a.VoterWeights[i]
+			names = append(names, v.Gaps[a.Row])
+		}
+	}
+	if share < minShare {
 		return nil
 	}
 	return names

@@ -18,6 +18,7 @@ type Result struct {
 	VoterWeights []float64   // each voter's share of the prediction, by its index in Round.Voters; they add up to 1
 	Anyone       vote.Result // the prediction without self weight
 	IsExact      bool        // a custom model voted alone, so the probabilities are its own, with all digits
+	Gaps         []string    // missing features because of which Margin does not hold, so that there is no interval
 	Doubt        Doubt       // why the prediction is not clear
 }
 
@@ -35,6 +36,7 @@ func (r *Round) count(row int, ballots []vote.Ballot) Result {
 	result.Result = r.Thresholds.Apply(ballots, result.Result)
 	result.Anyone = r.Thresholds.Apply(ballots, result.Anyone)
 	result.VoterWeights = r.ByVoter(row, result.Weights)
+	result.Gaps = assessment{r, &result}.unmeasuredGaps()
 	result.Doubt = assessment{r, &result}.doubt()
 	return result
 }
@@ -83,6 +85,9 @@ func (result *Result) DiffersForAnyone() bool {
 
 // Interval returns the 90% prediction interval of a result in regression, or nil if it is unknown.
 func (r *Round) Interval(result Result) []float64 {
+	if result.Gaps != nil {
+		return nil
+	}
 	var team ml.NumberCard
 	for _, v := range r.Voters {
 		if v.Outcome != api.OK || v.Number == nil || !v.Number.KnowsSign() {

@@ -28,6 +28,7 @@ type Voter struct {
 
 	Lacks          []string // the model's columns that no row has a value for, the most important first
 	LacksKeyColumn bool     // the model is much worse without them
+	Gaps           []string // for each row, its weight.Importance.UnmeasuredGap; nil if no row has one
 	Lookup
 }
 
@@ -115,8 +116,23 @@ func (r *Round) setOutcome(limited context.Context, v *Voter, given []ml.Row, er
 		for k, loss := range missingLosses(m, given, r.Options.WeighAlone) {
 			ballots[k].MissingLoss = loss
 		}
+		v.Gaps = unmeasuredGaps(m, given)
 	}
 	v.Down = v.Outcome != api.OK && m.IsDown()
+}
+
+func unmeasuredGaps(m *team.Member, rows []ml.Row) (gaps []string) {
+	for k, row := range rows {
+		name := m.Importance.UnmeasuredGap(row)
+		if name == "" {
+			continue
+		}
+		if gaps == nil {
+			gaps = make([]string, len(rows))
+		}
+		gaps[k] = name
+	}
+	return gaps
 }
 
 // missingLosses returns how much worse m's model is on each row for lack of features, or nil if on none.

@@ -1,8 +1,8 @@
 // Package export decides which copies of a model may leave a node. Lending, "caucus export", "caucus pack" and Python's
 // node.save all ask its [Policy], which tests/export_policy_test.go enforces.
 //
-// A copy must reveal neither a dropped column nor the labels of a hidden test. The search for hidden rows can prove
-// that a model is trained on them, but not that it is clean: see [Policy.Warnings].
+// A copy must reveal no dropped column, no category that a stated --groups hides, and no labels of a hidden test. The
+// search for hidden rows can prove that a model is trained on them, but not that it is clean: see [Policy.Warnings].
 package export
 
 import (
@@ -22,6 +22,7 @@ import (
 type Policy struct {
 	Dropped []string // features of this node's model that are dropped columns
 
+	unpooled  int      // the stated --groups, if the built-in model was trained with less
 	oneHot    []string // those of Dropped whose name has a category, such as town_Oslo
 	withdrawn []string // dropped columns that students may have from a table that was handed out earlier
 
@@ -57,8 +58,22 @@ func NewPolicy(ctx context.Context, r *Request) (p Policy, err error) {
 	return p, nil
 }
 
+// WithGroups returns the policy for a stated --groups, which can change while the model runs. 0 states no minimum.
+func (p Policy) WithGroups(model ml.Model, minRows int) Policy {
+	p.unpooled = 0
+	if builtIn, ok := model.(ml.BuiltIn); ok && !builtIn.RestsOn(minRows) {
+		p.unpooled = minRows
+	}
+	return p
+}
+
 // CheckModel returns an error if this node's model must not leave. A column cannot be removed from a trained model.
 func (p Policy) CheckModel() error {
+	if p.unpooled > 0 {
+		const text = "the model has categories, words or ranges of fewer than %d rows, so it cannot be lent or exported. " +
+			"Retrain it: start the node again from its table"
+		return fmt.Errorf(text, p.unpooled)
+	}
 	if len(p.Dropped) > 0 {
 		const text = "the model is trained on dropped columns (%s), so it cannot be lent or exported. " +
 			"Retrain it without them"

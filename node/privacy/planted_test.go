@@ -173,7 +173,7 @@ func testNoValueOfASingleRowLeaves(t *simulation.T) {
 	bo := newWitness(t, ana)
 	ana.waitUntilMeasured()
 	strangers := probe(ana)
-	has(t, strangers, "far outside the training data (30 to 190)", "Dr Baker", `"hidden":1`)
+	has(t, strangers, "far outside the training data (50 to 110)", "Dr Baker", `"hidden":1`)
 	lacks(t, strangers, secrets)
 	member := bo.askAll()
 	has(t, member, `"summary"`, "Dr Baker", "is not a date such as", askedRows)

@@ -122,7 +122,7 @@ var (
 			"today":   func() string { return time.Now().Format("2 January 2006") },
 			"percent": func(x float64) string { return fmt.Sprintf("%.0f%%", 100*x) },
 			"numbers": func(n ml.NumberCard) string {
-				return formatRange(ml.Column{Min: n.Min, Max: n.Max, Typical: n.Typical})
+				return formatRange(n.Column())
 			},
 		}).Parse(reportText + fileText))
 	})

@@ -34,6 +34,9 @@ func columnsTable(list []ml.Column) [][]string {
 }
 
 func formatRange(c ml.Column) string {
+	if !c.HasRange() && c.Support > 0 {
+		return "no range, median " + number(c, c.Typical)
+	}
 	if !c.HasRange() {
 		return "no range"
 	}
@@ -57,7 +60,7 @@ func groupsTable(g *centroids.Set, card ml.Card) [][]string {
 		var parts []string
 		for _, c := range g.ColumnsOf(card) {
 			if !c.Text {
-				parts, means = append(parts, c.Name+" "+number(c, c.Min+means[0]*(c.Max-c.Min))), means[1:]
+				parts, means = append(parts, c.Name+" "+number(c, centroids.Unscale(&c, means[0]))), means[1:]
 			}
 			for _, word := range c.CommonCategories() {
 				if means[0] > 0 {

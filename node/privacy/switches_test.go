@@ -41,7 +41,12 @@ func TestMembersOnlyHoldsAtTeammates(t *testing.T) {
 }
 
 func testMembersOnlyHoldsAtTeammates(t *simulation.T) {
-	config := lab(t, "anabel", strings.ReplaceAll(patients(1, 210), "Dr Clark", "Dr Yew")+planted)
+	heavy := ""
+	for i, line := range strings.Split(patients(3, 5), "\n")[:5] {
+		_, rest, _ := strings.Cut(line, ",")
+		heavy += fmt.Sprintf("%d,%s\n", 190+i, rest)
+	}
+	config := lab(t, "anabel", strings.ReplaceAll(patients(1, 210), "Dr Clark", "Dr Yew")+heavy)
 	config.MembersOnly = true
 	config.LentFile, _ = lent.Encode(config.Model, "")
 	anabel := start(t, config)

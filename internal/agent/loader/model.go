@@ -179,6 +179,7 @@ func (l Loader) FitModel(ctx context.Context, t *dataset.Dataset, f settings.Set
 		params[name] = x
 	}
 	o.Kind, o.Params, o.Progress = f.Model, params, l.Terminal.Progress("learning")
+	o.MinRows = f.StatedMinRows()
 	o.Progress(0)
 	return train.New(ctx, t, o)
 }

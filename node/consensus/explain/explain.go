@@ -115,7 +115,7 @@ func (e explainer) explainedFeatures() (features []shapley.Feature) {
 // describeColumn returns a column from the first card that has its range or categories, beginning with this node's.
 func (e explainer) describeColumn(name string) ml.Column {
 	for _, m := range e.round.View.Voters {
-		if c := m.Column(name); c != nil && (c.HasRange() || len(c.Values) > 0) {
+		if c := m.Column(name); c != nil && (c.HasRange() || c.Support > 0 || len(c.Values) > 0) {
 			return *c
 		}
 	}

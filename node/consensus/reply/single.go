@@ -16,7 +16,9 @@ func Prediction(s *consensus.Single, notes note.List) api.Prediction {
 	p.Down = s.Member.IsDown() && b.Abstain != ""
 	if b.Abstain == "" {
 		p.Prediction, p.Label = Answer(s.Member.Classes, b.Label, b.Predicted(), b.Margin)
-		p.Interval = consensus.Interval(b.Predicted(), b.Margin, b.ExtraMargin, s.Member.Number)
+		if s.Member.Importance.UnmeasuredGap(s.Given[0]) == "" {
+			p.Interval = consensus.Interval(b.Predicted(), b.Margin, b.ExtraMargin, s.Member.Number)
+		}
 		if !b.LabelOnly {
 			p.Probabilities = ByClass(s.Member.Classes, b.Probabilities, b.Custom)
 		}

@@ -73,7 +73,9 @@ func (f *File) targetRange() *ml.Column {
 	if f.Number == nil {
 		return nil
 	}
-	return &ml.Column{Name: f.Target, Min: f.Number.Min, Max: f.Number.Max, Typical: f.Number.Typical}
+	target := f.Number.Column()
+	target.Name = f.Target
+	return &target
 }
 
 // targetScaleHint returns a question for the user if two target ranges seem to be on different scales, or "".
@@ -96,7 +98,7 @@ func targetScaleHint(small, large *ml.Column) string {
 	return ""
 }
 
-func isWithin(x float64, c *ml.Column) bool { return c.Min <= x && x <= c.Max }
+func isWithin(x float64, c *ml.Column) bool { return c.Extent().Clip(x) == x }
 
 // rangesOverlap reports whether two tables have similar rows: in every shared column, even a constant one, each table's
 // typical value lies in the other's range. Dates are skipped, since newer data always has later dates.

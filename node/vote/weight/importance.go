@@ -15,6 +15,7 @@ type Importance struct {
 	shares   []float64 // each column's importance; they add up to 1
 	width    float64   // width of the target's range in the training data
 	losses   []float64 // per column, the cost of lacking it: from 0 (none) to 1 (the model is no better than a constant)
+	gapCosts []int     // see the function gapCosts
 }
 
 // ImportanceOf rates each column by how well it alone predicts the target, or all equally if the model card does not say.
@@ -24,6 +25,7 @@ func ImportanceOf(card ml.Card) Importance {
 	for _, c := range card.Columns {
 		total += importance(c)
 	}
+	n.gapCosts = gapCosts(card)
 	n.losses = make([]float64, len(card.Columns))
 	for j, c := range card.Columns {
 		n.shares = append(n.shares, importance(c)/total)
