@@ -186,7 +186,7 @@ Rerunning an old command states its values again, and so undoes a later "caucus 
 
 A start saves what it tightens before it contacts anybody, so Ctrl-C or a crash loses no restriction, and no end of --lend, --hand-out, --tunnel, --allow-guessing or --allow-origin. If it was to lend --answers in place of the model, lending ends. --test and --id also withhold data, so only a completed start ends them. The next start has any question or error that was still to come. A start that ends with an error saves nothing.
 
-An invitation never replaces your --person. Nor does its "--groups 0" replace your 20: that would send no centroids, but list categories of only 5 rows.
+An invitation never replaces the column of your --person. Nor does its "--groups 0" replace your 20: that would send no centroids, but list categories of only 5 rows.
 If a new table lacks the column of --person, no centroids or categories leave until you name another column, or clear it.
 
 ### Changing a running node

@@ -33,7 +33,7 @@ type Settings struct {
 	NewContest *bool     `json:"new-contest,omitempty" description:"start a new competition with an empty leaderboard; only in requests"`
 	Admin      *bool     `json:"admin,omitempty" description:"found a new team, with a new join link, as its administrator; only in requests"`
 
-	Person     *string   `json:"person,omitempty" description:"the column that says whose row each is; empty means detect it"`
+	Person     *string   `json:"person,omitempty" description:"the column that says whose row each is; empty means detect it, and none that there is no such column"`
 	Groups     *int      `json:"groups,omitempty" description:"the fewest rows in a shared centroid; 0 shares none"`
 	For        *string   `json:"for,omitempty" description:"whose rows this node predicts: me, anyone, or empty to decide per row"`
 	LabelsFrom *[]string `json:"labels-from,omitempty" description:"the members whose labelled rows count for the weights"`
