@@ -111,6 +111,9 @@ func (h *Host) predictFile(ctx context.Context, d *draft, path, id string) ([]by
 	if err != nil {
 		return nil, err
 	}
+	if err := asked.CheckKeyFeatures(); err != nil {
+		return nil, err
+	}
 	h.note(d, slices.Concat(reader.Notes(), asked.Notes, asked.MissingNotes())...)
 	return h.predictRows(ctx, d, rows, id, func() (input.Rows, error) {
 		chunk, err := asked.Next()

@@ -1,7 +1,9 @@
 package cli
 
 import (
+	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -80,21 +82,24 @@ func TestResumeKeepsAFinishedSubmission(t *testing.T) {
 	}
 }
 
-func TestResumeNotesThatSavedRowsWouldChange(t *testing.T) {
+func TestResumeWithoutARecordRefusesRowsThatWouldChange(t *testing.T) {
 	const header, like = "id,x,probability_no,probability_yes,prediction,agreement,ana\n", " --like sample.csv"
+	const submission = "id,sold\n"
+	rows := func(n int, line string) string { return strings.Repeat(line+"\n", n) }
 	for name, c := range map[string]struct {
 		flags, old string
 		requests   int32
-		hasNote    bool
+		isRefused  bool
 		isExternal bool
 	}{
-		"only another spelling":      {"", header + "7,a,.250,0.75,YES,1,yes\n", 2, false, false},
-		"another threshold":          {"", header + "7,a,0.25,0.75,no,0,yes\n", 2, true, false},
-		"other probabilities":        {"", header + "7,a,0.4,0.6,yes,1,yes\n", 2, true, false},
-		"the same submission":        {like, "id,sold\n7,yes\n", 2, false, false},
-		"another submission":         {like, "id,sold\n7,no\n", 2, true, false},
-		"a finished file":            {like, "id,sold\n7,no\n8,no\n", 0, false, false},
-		"a team that may be metered": {like, "id,sold\n7,no\n", 1, false, true},
+		"only another spelling":      {"", header + rows(5, "7,a,.250,0.75,YES,1,yes"), 2, false, false},
+		"corrected predictions":      {"", header + rows(5, "7,a,0.25,0.75,no,1,yes"), 2, false, false},
+		"another threshold":          {"", header + rows(5, "7,a,0.25,0.75,no,0,yes"), 1, true, false},
+		"other probabilities":        {"", header + rows(5, "7,a,0.4,0.6,yes,1,yes"), 1, true, false},
+		"a corrected submission":     {like, submission + rows(3, "7,yes") + rows(2, "7,no"), 2, false, false},
+		"another submission":         {like, submission + rows(5, "7,no"), 1, true, false},
+		"a finished file":            {like, submission + rows(6, "7,no"), 0, false, false},
+		"a team that may be metered": {like, submission + rows(5, "7,no"), 1, false, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var requests atomic.Int32
@@ -102,16 +107,79 @@ func TestResumeNotesThatSavedRowsWouldChange(t *testing.T) {
 				requests.Add(1)
 				return sayYes(q)
 			})
-			putFile(t, "new.csv", "id,x\n7,a\n8,b\n")
-			putFile(t, "sample.csv", "id,sold\n7,no\n8,no\n")
+			putFile(t, "new.csv", "id,x\n"+rows(6, "7,a"))
+			putFile(t, "sample.csv", submission+rows(6, "7,no"))
 			putFile(t, "out.csv", c.old)
-			out := caucus(0, "consensus new.csv --save out.csv --resume"+c.flags)
-			if strings.Contains(out, "1 would now be predicted differently") != c.hasNote || requests.Load() != c.requests {
-				t.Errorf("after %d requests: %s", requests.Load(), out)
+			command := "consensus new.csv --save out.csv --resume" + c.flags
+			if c.isRefused {
+				if out := caucus(1, command); !strings.Contains(out, "5 would now be predicted differently") {
+					t.Error(out)
+				}
+				wantFile(t, "out.csv", c.old)
+			} else {
+				caucus(0, command)
+				if got := string(must(os.ReadFile("out.csv"))); !strings.HasPrefix(got, c.old) || strings.Count(got, "\n") != 7 {
+					t.Errorf("the output is %q", got)
+				}
 			}
-			if got := string(must(os.ReadFile("out.csv"))); !strings.HasPrefix(got, c.old) || strings.Count(got, "\n") != 3 {
-				t.Errorf("the output is %q", got)
+			if requests.Load() != c.requests {
+				t.Errorf("%d requests", requests.Load())
 			}
 		})
+	}
+}
+
+func TestResumeRefusesOtherFlagsAndModels(t *testing.T) {
+	const flags = " --threshold yes=0.2"
+	team := map[string]string{"ana": "1", "bo": "2"}
+	for name, c := range map[string]struct {
+		flags   string
+		models  map[string]string
+		refusal string
+	}{
+		"the same":          {flags, team, ""},
+		"no threshold":      {"", team, "predicted with --threshold yes=0.2"},
+		"another threshold": {" --threshold yes=0.3", team, "predicted with --threshold yes=0.2"},
+		"fixed weights":     {flags + " --weights bo=2", team, "predicted without --weights"},
+		"probabilities":     {flags + " --probabilities", team, "predicted without --probabilities"},
+		"a retrained model": {flags, map[string]string{"ana": "1", "bo": "3"}, "bo had another model"},
+		"a member has left": {flags, map[string]string{"ana": "1"}, "bo voted on its rows"},
+		"a new member":      {flags, map[string]string{"ana": "1", "bo": "2", "cy": "3"}, "without cy"},
+	} {
+		for _, isExternal := range []bool{false, true} {
+			t.Run(fmt.Sprint(name, ", external ", isExternal), func(t *testing.T) {
+				var isResumed atomic.Bool
+				caucus := playNodeWith(t, api.Card{External: isExternal}, func(q api.Table) any {
+					scored := sayYes(q).(api.ScoredTable)
+					scored.Ensemble = &api.Ensemble{Thresholds: q.Threshold.Classes, Weights: q.Weights, Models: team}
+					if isResumed.Load() {
+						scored.Ensemble.Models = c.models
+					} else if strings.Contains(q.CSV, "last") {
+						return nil
+					}
+					return scored
+				})
+				putFile(t, "new.csv", "id,x\n"+strings.Repeat("7,a\n", 5999)+"7,last\n")
+				putFile(t, "sample.csv", "id,sold\n"+strings.Repeat("7,no\n", 6000))
+				const command = "consensus new.csv --like sample.csv --save out.csv"
+				caucus(1, command+flags)
+				corrected := strings.Replace(string(must(os.ReadFile("out.csv"))), "7,yes", "7,no", 1500)
+				putFile(t, "out.csv", corrected)
+
+				isResumed.Store(true)
+				if c.refusal != "" {
+					if out := caucus(1, command+" --resume"+c.flags); !strings.Contains(out, c.refusal) {
+						t.Error(out)
+					}
+					wantFile(t, "out.csv", corrected)
+					return
+				}
+				caucus(0, command+" --resume"+c.flags)
+				wantFile(t, "out.csv", "id,sold\n"+strings.Repeat("7,no\n", 1500)+strings.Repeat("7,yes\n", 4500))
+				if files := must(filepath.Glob("out*")); len(files) != 1 {
+					t.Errorf("it leaves %v", files)
+				}
+			})
+		}
 	}
 }

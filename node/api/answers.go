@@ -75,6 +75,8 @@ type Options struct {
 
 	Unlisted bool `json:"unlisted,omitempty" description:"keep the request out of GET /rounds on all nodes"`
 
+	IsTable bool `json:"is_table,omitempty" description:"refuse the instances, like a file, if none has a key feature of the node's model, not even as null"`
+
 	Patient    bool `json:"patient,omitempty" description:"without timeout, wait for slow models as long as allowed"`
 	NoExternal bool `json:"no_external,omitempty" description:"fail with status 409 rather than query a model server or language model"`
 

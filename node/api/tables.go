@@ -82,6 +82,19 @@ type ScoredTable struct {
 	Differ int     `json:"differ,omitempty" description:"number of rows whose prediction would differ without self weight"`
 
 	Preview *TablePreview `json:"preview,omitempty" description:"some rows for display, if requested"`
+
+	Ensemble *Ensemble `json:"ensemble,omitempty" description:"what has predicted the rows; compare it before you join the replies of two runs"`
+}
+
+// An Ensemble is the options and the models that have predicted a table.
+type Ensemble struct {
+	Method     string             `json:"method" description:"how the votes were combined"`
+	For        string             `json:"for,omitempty" description:"me or anyone, if chosen"`
+	Here       bool               `json:"here,omitempty" description:"only models on the node's machine voted"`
+	Live       bool               `json:"live,omitempty" description:"online members were queried in place of their lent predictions"`
+	Thresholds map[string]float64 `json:"thresholds,omitempty" description:"the decision thresholds by class"`
+	Weights    FixedWeights       `json:"weights,omitempty" description:"the fixed weights by member"`
+	Models     map[string]string  `json:"models" description:"the members that can vote, each with a hash of its model card; empty hashes without the password"`
 }
 
 // MemberSuffix is appended to a member's column name in a ScoredTable if that name is taken. For example, a member called

@@ -67,9 +67,6 @@ func (r Rows) MissingFor(member ml.Card, names Names) []string {
 	return lacking
 }
 
-// IsKeyFeature reports whether a column alone explains at least 5% of the target.
-func IsKeyFeature(c ml.Column) bool { return c.Tells >= 5 }
-
 // MissingNotes warns if the file lacks columns that this node's built-in model was trained on. It is for files that no
 // round predicts: a round's notes cover all members.
 func (t *TableReader) MissingNotes() []string {
@@ -80,6 +77,6 @@ func (t *TableReader) MissingNotes() []string {
 	if lacking == nil {
 		return nil
 	}
-	isKey := slices.ContainsFunc(lacking, IsKeyFeature)
+	isKey := slices.ContainsFunc(lacking, func(c ml.Column) bool { return IsKeyFeature(t.own, c) })
 	return []string{note.MissingFeatures.With("features", ml.Names(lacking), "key", isKey).Text}
 }

@@ -79,7 +79,7 @@ func TestOnlyTheFirstAndThePrivacyOptionsRefuseAStrayValue(t *testing.T) {
 				want = http.StatusBadRequest
 			}
 			for _, stray := range []string{"0.5", "[[1]]"} {
-				body := fmt.Sprintf(`{"csv": "Age\n29", %q: %s}`, name, stray)
+				body := fmt.Sprintf(`{"csv": "Age,method\n29,air", %q: %s}`, name, stray)
 				if resp, text := ask(t, n, "POST", "/consensus/table", body); resp.StatusCode != want {
 					t.Errorf("%s: got %s, want status %d", body, text, want)
 				}

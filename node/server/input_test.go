@@ -22,7 +22,7 @@ type echo struct {
 }
 
 func (e *echo) Card() ml.Card {
-	return ml.Card{Kind: "test", Target: "Years", Number: &ml.NumberCard{Error: 1}, Columns: []ml.Column{{Name: "Age"}, {Name: e.column, Text: true}}}
+	return ml.Card{Kind: "test", Target: "Years", Number: &ml.NumberCard{Error: 1}, Columns: []ml.Column{{Name: "Age", Tells: 10}, {Name: e.column, Text: true}}}
 }
 
 func (e *echo) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error) {

@@ -54,6 +54,7 @@ func (s *Server) ParseOptions(c *gin.Context, given *api.Options, query url.Valu
 	}
 	o.Weights = given.Weights
 	o.Live = given.Live
+	o.IsTable = given.IsTable
 	o.Method = consensus.MethodOf(v, o)
 	o.Threshold = given.Threshold
 	err := cmp.Or(s.setClassShares(v, &o), s.setTimeouts(c, given, &o))

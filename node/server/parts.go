@@ -21,6 +21,11 @@ func (s *Server) askBatch(
 	c *gin.Context, v *team.View, rows input.Rows, o consensus.Options, quorum int,
 ) (api.Batch, error) {
 	var batch api.Batch
+	if o.IsTable {
+		if err := wording.CheckTable(v, rows, o); err != nil {
+			return batch, err
+		}
+	}
 	parts := splitRows(v, rows)
 	o.Timeout = (o.Timeout + time.Duration(len(parts)-1)) / time.Duration(len(parts)) // rounded up, since 0 means none
 	for i, part := range parts {

@@ -38,6 +38,8 @@ class InputTable:
 
     def ask(self, node: Any, options: dict[str, Any], with_votes: bool = False) -> Iterator[Reply]:
         """Yield the reply for each batch. Only one in JSON has the members' votes."""
+        if self._names and self.count > 1:
+            options = {**options, "is_table": True}
         values = BATCH_VALUES if node.password else GUEST_BATCH_VALUES
         if with_votes:
             values //= 8  # JSON repeats each name

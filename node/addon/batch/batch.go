@@ -67,6 +67,7 @@ type job struct {
 	hasOwnClass bool        // the resumed output has a class in that spelling
 
 	resumeAt  resumePoint
+	earlier   *record // of the resumed run; nil if it has left none
 	saved     savedRows
 	skipped   ml.Row    // the input row that nextCopied has read last
 	waitShown time.Time // when showWaiting last printed
@@ -135,7 +136,8 @@ func (j *job) run(ctx context.Context) error {
 		err = errors.Join(err, output.Close(j.out))
 	}
 	j.Show(j.summary.notes...) // even on failure: they may explain the error
-	if done := j.summary.resumed + j.summary.rows; err != nil && j.Save != "" && done > 0 {
+	done := j.summary.resumed + j.summary.rows
+	if err != nil && j.Save != "" && done > 0 && !errors.Is(err, errOtherRun) {
 		j.Say("\n%s has the predictions for %s. To continue, run the same command with --resume.", j.csvPath(), ml.CountRows(done))
 	}
 	if err == nil && j.format != csvFormat {
@@ -154,6 +156,7 @@ func (j *job) run(ctx context.Context) error {
 		}
 	}
 	j.removeJournal()
+	j.removeRecord()
 	if j.Save != "" && j.hasOrderMarker() {
 		os.Remove(j.orderMarker().Path)
 	}

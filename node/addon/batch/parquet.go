@@ -145,6 +145,9 @@ func (j *job) writeParquet(ctx context.Context, file io.Writer) error {
 	if err != nil {
 		return err
 	}
+	if err := j.keepCodesInParquet(ctx, converted); err != nil {
+		return err
+	}
 	rest := converted
 	for i := range all {
 		if all[i].Copy < 0 {
@@ -168,6 +171,30 @@ func (j *job) writeParquet(ctx context.Context, file io.Writer) error {
 			return cells, nil
 		})
 	})
+}
+
+// keepCodesInParquet makes strings of the input's columns in which two different cells would be one number.
+func (j *job) keepCodesInParquet(ctx context.Context, columns []cellColumn) error {
+	var finders []*codeFinder
+	var types []*parquetfile.CellType
+	for _, c := range columns {
+		if c.answer || *c.cellType != parquetfile.Float {
+			continue
+		}
+		number := func(cell string) (float64, bool) {
+			x, err := strconv.ParseFloat(plainCell(cell, c.form), 64)
+			return x, err == nil && !math.IsNaN(x)
+		}
+		finders = append(finders, &codeFinder{cell: c.cell, comma: c.form.Comma, number: number})
+		types = append(types, c.cellType)
+	}
+	err := j.findCodes(ctx, finders)
+	for i, f := range finders {
+		if f.found {
+			*types[i] = parquetfile.String
+		}
+	}
+	return err
 }
 
 // resumeFinished is --resume for a Parquet output that exists, and is thus complete. It fails unless that has the rows

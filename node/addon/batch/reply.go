@@ -80,7 +80,7 @@ func (j *job) writeReply(result reply) (err error) {
 	}
 	text, err := j.formatReply(result, rows)
 	if err == nil && j.out == nil {
-		err = j.openOutput(text)
+		err = j.beginOutput(result.Ensemble, text)
 	}
 	if err != nil {
 		return err
@@ -95,6 +95,18 @@ func (j *job) writeReply(result reply) (err error) {
 		j.summary.addReply(result.ScoredTable, rows)
 	}
 	return err
+}
+
+// beginOutput opens the output for the first rows that this run has predicted.
+func (j *job) beginOutput(e *api.Ensemble, rows string) error {
+	if err := j.checkRecord(e); err != nil {
+		return err
+	}
+	if err := j.openOutput(rows); err != nil {
+		return err
+	}
+	j.saveRecord(e)
+	return nil
 }
 
 // formatReply returns the output for a reply with these rows. It starts with the header if the output is new.

@@ -59,6 +59,9 @@ func (j *job) prepareOutput() error {
 		j.Say("Note: the last run did not record its rows to check, so they are chosen by their votes. To get all, delete %s and start again.", path)
 	}
 	j.resumeAt = at
+	if j.summary.resumed+j.summary.rows > 0 {
+		j.earlier = j.readRecord()
+	}
 	if at.end > 0 {
 		return nil
 	}

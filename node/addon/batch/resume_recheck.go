@@ -3,6 +3,7 @@ package batch
 import (
 	"context"
 	"encoding/csv"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -12,8 +13,8 @@ import (
 	"caucus/ml/table"
 )
 
-// savedRows are the first rows of a resumed output. The output records neither the models nor the flags, so only predicting
-// these again shows a change. They fill a chunk as in the first run, since some formats are detected for each request.
+// savedRows are the first rows of a resumed output. Predicting them again shows the changes that its record does
+// not, or all changes if it has none. They fill a chunk as in the first run, since some formats are detected for each request.
 type savedRows struct {
 	inputs, outputs [][]string
 	bytes           int
@@ -34,8 +35,7 @@ func (j *job) keepForRecheck(input, output []string) {
 	}
 }
 
-// recheckSaved predicts j.saved again, once, and gives a note if the results differ. It cannot refuse to go on, because
-// the differences may be the user's edits.
+// recheckSaved predicts j.saved again, once, and refuses to go on if more results differ than the user's edits explain.
 func (j *job) recheckSaved(ctx context.Context) error {
 	saved := j.saved
 	j.saved = savedRows{}
@@ -54,6 +54,9 @@ func (j *job) recheckSaved(ctx context.Context) error {
 	if result.err != nil || err != nil || len(rows) != len(saved.outputs) {
 		return nil // the next request reports a failure that lasts
 	}
+	if err := j.checkRecord(result.Ensemble); err != nil {
+		return err
+	}
 	if j.summary.members == nil {
 		if err := j.setColumns(result.ScoredTable, header); err != nil {
 			return err
@@ -65,16 +68,27 @@ func (j *job) recheckSaved(ctx context.Context) error {
 			changed++
 		}
 	}
-	if changed > 0 {
-		const note = "Note: of the first %s in %s, %s would now be predicted differently. Unless you edited them, " +
-			"the models, the voters or flags such as --threshold and --weights have changed. " +
-			"To predict all rows alike, save under another name."
-		j.Say(note, ml.CountRows(len(rows)), j.csvPath(), thousands(changed))
+	if changed <= j.maxEdits(len(rows)) {
+		return nil
 	}
-	return nil
+	const refusal = "%w %s: of its first %s, %s would now be predicted differently. " +
+		"Use the flags and models of the last run, or save under another name to predict all rows alike"
+	return fmt.Errorf(refusal, errOtherRun, j.csvPath(), ml.CountRows(len(rows)), thousands(changed))
 }
 
-// predictsAsSaved reports whether a row of a reply has the prediction and the probabilities of a row of the output.
+// maxEdits returns how many of some saved rows may differ from their new predictions, because the user has edited them.
+func (j *job) maxEdits(rows int) int {
+	switch {
+	case j.earlier != nil: // only a model with an equal card can have changed, and that changes nearly every number
+		return max(10, rows/2)
+	case j.sample != nil: // in a submission, an edit looks like another prediction
+		return max(2, rows/10)
+	}
+	return rows / 50
+}
+
+// predictsAsSaved reports whether a row of a reply has the results of a row of the output. If only the prediction differs,
+// the user has corrected it: a run that predicts another class also has other votes, or another agreement.
 func (j *job) predictsAsSaved(replied, saved []string) bool {
 	if j.sample != nil {
 		for i, source := range j.sample.plan.source {
@@ -87,8 +101,11 @@ func (j *job) predictsAsSaved(replied, saved []string) bool {
 	if len(replied) != len(j.header) { // the team has another task now
 		return false
 	}
-	results := replied[len(j.in.Header()) : j.predictionColumn()+1]
-	return slices.EqualFunc(results, saved[len(j.copiedHeader()):][:len(results)], isSameResult)
+	now := replied[len(j.in.Header()):]
+	old := saved[len(j.copiedHeader()):]
+	prediction := j.predictionColumn() - len(j.in.Header())
+	areSame := func(from, to int) bool { return slices.EqualFunc(now[from:to], old[from:to], isSameResult) }
+	return areSame(0, prediction) && (areSame(prediction, prediction+1) || areSame(prediction+1, len(now)))
 }
 
 // isSameResult ignores what a spreadsheet changes when it saves a file: the case of True, and the last digits.

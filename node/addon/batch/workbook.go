@@ -20,15 +20,39 @@ func (j *job) writeWorkbook(ctx context.Context, file io.Writer) error {
 		return err
 	}
 	sheet := &sheet{Screen: j.Screen, book: book, stream: stream, columns: j.sheetColumns(), styles: map[string]int{}}
-	for _, pass := range []func(int, []string) error{sheet.scan, sheet.write} {
-		if err := j.eachOutputRow(ctx, pass); err != nil {
-			return err
-		}
+	if err := j.eachOutputRow(ctx, sheet.scan); err != nil {
+		return err
+	}
+	if err := j.keepCodesInSheet(ctx, sheet.columns); err != nil {
+		return err
+	}
+	if err := j.eachOutputRow(ctx, sheet.write); err != nil {
+		return err
 	}
 	if err := stream.Flush(); err != nil {
 		return err
 	}
 	return book.Write(file)
+}
+
+// keepCodesInSheet makes text of the input's columns in which two different cells would be one number.
+func (j *job) keepCodesInSheet(ctx context.Context, columns []sheetColumn) error {
+	var finders []*codeFinder
+	for i, c := range columns {
+		if c.answer || c.text || c.form.Text || c.form.Date != "" {
+			continue
+		}
+		number := func(cell string) (float64, bool) {
+			x, _, ok := c.number(cell)
+			return x, ok
+		}
+		finders = append(finders, &codeFinder{cell: i, comma: c.form.Comma, number: number})
+	}
+	err := j.findCodes(ctx, finders)
+	for _, f := range finders {
+		columns[f.cell].text = f.found
+	}
+	return err
 }
 
 // predictionColumn returns the index of the prediction in j.header.

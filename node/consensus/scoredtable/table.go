@@ -57,7 +57,11 @@ func Predict(
 		if err != nil {
 			return nil, err
 		}
+		if err := wording.CheckTable(view, part.Rows, o); err != nil {
+			return nil, err
+		}
 		r := consensus.Ask(ctx, view, part.Rows, o)
+		out.Ensemble = ensembleOf(r)
 		if err := each(r); err != nil {
 			return nil, err
 		}

@@ -26,7 +26,7 @@ type lack struct {
 func (q request) lackOf(m *team.Member) lack {
 	view, asked := q.view, q.asked
 	l := lack{Member: m}
-	isByID := m.Profile != nil && m.LentInUse.IsPredictions() && m.RowIDs != nil && view.Self.RowIDs != nil
+	isByID := hasPredictionsByID(view, m)
 	if !asked.IsBatch() || asked.AreImages() || m.Profile == nil || isByID { // an id needs no other column
 		return l
 	}
@@ -34,7 +34,8 @@ func (q request) lackOf(m *team.Member) lack {
 		name := strings.TrimSuffix(feature, input.AsNumber)
 		return !q.mayName(name) || !m.Receives(name)
 	})
-	l.isKey = m.ID == view.Self.ID && slices.ContainsFunc(asked.Lacks(m.Columns, m.Names), input.IsKeyFeature)
+	isKey := func(c ml.Column) bool { return input.IsKeyFeature(m.Card.Card, c) }
+	l.isKey = m.ID == view.Self.ID && slices.ContainsFunc(asked.Lacks(m.Columns, m.Names), isKey)
 	return l
 }
 
