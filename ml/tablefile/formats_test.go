@@ -100,6 +100,8 @@ func TestOpenReadsParquetJSONLinesAndArchives(t *testing.T) {
 		"NaN":             {`{"a": NaN, "b": "NaN or Infinity"}` + "\n" + `{"a": 1, "b": -Infinity}`, "a,b\n,NaN or Infinity\n1,-Infinity\n[]"},
 		"a long line":     {`{"b": "` + strings.Repeat("x", 70_000) + `", "a": 1}` + "\n" + `{"a": 2}`, "x,1\n,2\n[]"},
 		"pandas' JSON":    {`{"a":{"0":"` + strings.Repeat("x", 70_000) + `"}}` + "\n", "looks like JSON"},
+		"a comment":       {"# May\n" + lines, "looks like JSON"},
+		"a code fence":    {"```json\n" + lines + "```\n", "looks like JSON"},
 		"JSON":            {"[\n" + lines + "]", "JSON Lines"},
 	} {
 		if got := asCSV(t, test.file); !strings.Contains(got, test.want) {

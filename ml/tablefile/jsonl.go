@@ -20,7 +20,8 @@ type jsonRows struct {
 	note    func(format string, a ...any) // nil while the first lines are read
 }
 
-var jsonStart = regexp.MustCompile(`^\s*(\{|\[\s*[{\["\d])`)
+// jsonStart also matches objects below comments or a code fence, which would otherwise be split at their commas.
+var jsonStart = regexp.MustCompile(`^\s*(\{|\[\s*[{\["\d]|((#|//|\x60{3}).*\n\s*)+\{\s*")`)
 
 var textOrNotANumber = regexp.MustCompile(`"(?:[^"\\]|\\.)*"?|NaN|-?Infinity`)
 
