@@ -113,7 +113,7 @@ func FromRows(columns []ml.Column, n int, row func(int) ml.Row, minRows int, rel
 	if s == nil {
 		return nil
 	}
-	s.variants = append(slices.Clone(unmasked.variants), unmasked)
+	s.variants = slices.Concat(s.variants, unmasked.variants, []*Set{unmasked})
 	if related.Individuals != nil && !related.ArePersons { // stored cards have counted each copy
 		s.variants = append(s.variants, divide(columns, n, masked, minSize{count: least.count}))
 	}
