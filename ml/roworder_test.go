@@ -79,6 +79,12 @@ func TestSortedTablesKeepRandomFolds(t *testing.T) {
 		"by site, and then by a feature": sorted("town,dose,answer", func(i int, e float64) string {
 			return fmt.Sprintf("town%c,%.2f,%.3f", 'a'+i/250, float64(i%250)/7, wave(i)+e)
 		}),
+		"a factorial design": sorted("variety,field,answer", func(i int, e float64) string {
+			return fmt.Sprintf("variety%c,field%c,%.3f", 'a'+i/25, 'a'+i%25, wave(i%25*70)+e)
+		}),
+		"a grid": sorted("wafer,voltage,answer", func(i int, e float64) string {
+			return fmt.Sprintf("%d,%d.5,%.3f", i/5, i%5, float64(i%5*10)+e)
+		}),
 		"a shuffled series": shuffledLines(sensorLog(500, "t", counter)),
 	} {
 		t.Run(name, func(t *testing.T) {

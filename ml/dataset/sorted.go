@@ -25,10 +25,10 @@ func (t *Dataset) SortedRuns() []int32 {
 	}
 	var times []*table.Column
 	others := []*table.Column{target}
-	for _, c := range t.cells {
+	for j, c := range t.cells {
 		if isTime(c) {
 			times = append(times, c)
-		} else {
+		} else if !t.Columns[j].IsFreeText() {
 			others = append(others, c)
 		}
 	}
@@ -66,7 +66,7 @@ func sortValue(c *table.Column, row int) float64 {
 func isSortedWithin(runs []int32, c *table.Column) bool {
 	const (
 		tolerance    = 0.02 // share of the changes that may break the order, as rows that were added later do
-		minGroupRows = 3
+		minGroupRows = 3    // tells codes from measurements, which may never repeat
 	)
 	var rises, falls, returns float64
 	mayBeGrouped := c.Texts != nil || isWhole(c)
@@ -96,7 +96,8 @@ func isSortedWithin(runs []int32, c *table.Column) bool {
 	}
 	changes := rises + falls
 	isMonotonic := c.Texts == nil && min(rises, falls) <= tolerance*changes
-	isGrouped := mayBeGrouped && returns <= tolerance*changes && changes*minGroupRows <= float64(len(runs))
+	isCategory := c.Texts != nil || mayBeGrouped && changes*minGroupRows <= float64(len(runs))
+	isGrouped := isCategory && returns <= tolerance*changes
 	return changes > 0 && (isMonotonic || isGrouped)
 }
 

@@ -52,8 +52,8 @@ func (o *TimeOrder) deal(blocks, count int) [][]int {
 		firsts := o.firstsOfUnits(rows, foldOf)
 		for at, row := range firsts {
 			fold := at * blocks / len(firsts) % count
-			if len(firsts) < blocks { // too short to cut, and it must not always begin in the first fold
-				fold = (dealt + at) % count
+			if len(firsts) < blocks { // too short to cut; dealing in turn might resonate with a factorial design
+				fold = int(table.Mix(uint64(dealt+at)) % uint64(count))
 			}
 			if o.units == nil {
 				folds[fold] = append(folds[fold], row)
