@@ -112,6 +112,7 @@ func (r *Result) learnWeights(rows []Row) team.LearnedWeights {
 		}
 	}
 	r.lowerByUpperBounds(weights, rows, best)
+	r.capRandomFolds(weights, rows)
 	r.lowerLeaks(weights, rows)
 	for j, m := range voters {
 		learned.Of[m.ID] = weights[j] * float64(len(weights)) / floats.Sum(weights)

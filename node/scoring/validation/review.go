@@ -271,17 +271,6 @@ func (e *Evidence) review(file []Row) []Credibility {
 	return levels
 }
 
-// ignoresTimeOrder reports whether m has random folds, although a member has found this node's rows in time order. m may
-// lack the columns that show it, or have a shuffled copy. The folds behind reported votes are unknown: see reportedCeilings.
-func (e *Evidence) ignoresTimeOrder(m *team.Member) bool {
-	if m.Profile == nil || m.Folds != team.FoldsReady || m.ConsecutiveFolds {
-		return false
-	}
-	return slices.ContainsFunc(e.View.Voters, func(other *team.Member) bool {
-		return other.CanVote() && other.HasOurFolds() && other.ConsecutiveFolds
-	})
-}
-
 func (e *Evidence) claims(file []Row) []claim {
 	own := slices.Concat(e.notLabelled(e.Table), e.Labelled)
 	claims := []claim{e.claimOf(0, own, file, false)}

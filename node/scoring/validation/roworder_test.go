@@ -13,13 +13,14 @@ func TestRandomFoldsBesideConsecutiveOnesEarnNothing(t *testing.T) {
 	honest := builtIn("honest", 0.65).with(inTimeOrder)
 	flattered := builtIn("shuffled", 0.9)
 	for name, members := range map[string][]member{
-		"a teammate": {honest, flattered},
-		"this node":  {flattered, honest},
-		"a notebook": {honest, notebook("shuffled", 0.65, 0.72)},
+		"a teammate":             {honest, flattered},
+		"this node":              {flattered, honest},
+		"beside a better member": {honest, flattered, builtIn("top", 0.8).with(inTimeOrder)},
+		"a notebook":             {honest, notebook("shuffled", 0.65, 0.72)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := validation.Run(newClass(1, members...).evidence(0))
-			if s := scores(r); s[0].Rank != 1 || s[1].Rank != 0 || s[1].Origin != "random_folds" {
+			if s := scores(r); s[0].Rank == 0 || s[1].Rank != 0 || s[1].Origin != "random_folds" {
 				t.Errorf("the scores are %+v", s)
 			}
 			if r.Learned.Fitted("shuffled") > r.Learned.Fitted("honest") || r.Learned.Muted != nil {

@@ -8,6 +8,7 @@
 //	sample.go           says who needs a sample of this node's rows, and whether that replaces the centroids
 //	review.go           flags suspiciously good members, and confirms or refutes them on new rows
 //	leak.go             lowers the learned weight of notebooks with leakage
+//	random_folds.go     finds the members that ignore the time order of this node's rows, and caps their weights
 //	copies.go           finds the copies of one model
 //	dispute.go          finds out whether this node's own table is the faulty one
 //	audit.go            mutes faulty members, and lowers weights by errors on rows that a model may have seen
