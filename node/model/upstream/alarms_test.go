@@ -63,8 +63,8 @@ func (app fittedApp) Ask(ctx context.Context, _ wire.Endpoint, b wire.Batch) ([]
 	return replies, err
 }
 
-// warns reports whether a node with these options warns about the app.
-func (app fittedApp) warns(t *testing.T, o Options) bool {
+// judge reports whether a node with these options warns about the app, and whether the app abstains.
+func (app fittedApp) judge(t *testing.T, o Options) (warns, abstains bool) {
 	inputs := o.Table.Inputs()
 	s := &Server{base: wire.Endpoint{URL: &url.URL{}}, state: &state{}, SendCounter: &SendCounter{}, table: o.Table}
 	s.given, s.tableInputs = ml.Card{Labels: o.Labels, Columns: o.Columns}, func() []ml.Input { return inputs }
@@ -73,7 +73,7 @@ func (app fittedApp) warns(t *testing.T, o Options) bool {
 		t.Fatal(err)
 	}
 	s.verify(t.Context(), f)
-	return s.warnings(f) != nil
+	return s.warnings(f) != nil, f.betterOrder != nil
 }
 
 // randomTable has 400 rows. signal is the correlation of the best score with the latent target, and positive a class share.
@@ -99,7 +99,7 @@ func randomTable(random *rand.Rand, weights []float64, signal, positive float64)
 func TestAlarmRates(t *testing.T) {
 	random := rand.New(rand.NewPCG(5, 6))
 	kinds := []train.Options{{Kind: "logreg"}, {Kind: "knn"}, {Kind: "randforest", Params: map[string]float64{"n_estimators": 3}}}
-	warned, total := map[string]int{}, map[string]int{}
+	warned, abstained, total := map[string]int{}, map[string]int{}, map[string]int{}
 	for _, signal := range []float64{0, 0.4, 0.95} {
 		for _, positive := range []float64{0.5, 0.05} {
 			for i := range 60 {
@@ -116,15 +116,19 @@ func TestAlarmRates(t *testing.T) {
 				for name, app := range appsFor(random, model, o.Table.Row(0)) {
 					key := fmt.Sprintf("%-22s signal %.2f, positive %.2f", name, signal, positive)
 					total[key]++
-					if app.warns(t, o) {
+					warns, abstains := app.judge(t, o)
+					if warns {
 						warned[key]++
+					}
+					if abstains {
+						abstained[key]++
 					}
 				}
 			}
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(total)) {
-		t.Logf("%s: %d of %d", key, warned[key], total[key])
+		t.Logf("%s: %d of %d, and %d abstain", key, warned[key], total[key], abstained[key])
 		if strings.HasPrefix(key, "correct") && 20*warned[key] > total[key] {
 			t.Error("more than 5% false alarms")
 		}

@@ -43,7 +43,7 @@ func TestExclusionRates(t *testing.T) {
 	for _, path := range paths {
 		text, _ := os.ReadFile(path)
 		all, err := csv.NewReader(bytes.NewReader(text)).ReadAll()
-		if err != nil || len(all) <= 100 || len(all[0]) < 5 || len(all[0]) > 30 {
+		if err != nil || len(all) <= 100 || len(all[0]) < 2 {
 			continue
 		}
 		for i := range all {
@@ -76,6 +76,13 @@ func (s *study) play(all rows) {
 		case n > 30 && err == nil:
 			numeric = append(numeric, j)
 		}
+	}
+	if text := longestTexts(all); text >= 0 {
+		var sites []rows
+		if categorical != nil {
+			sites = slices.DeleteFunc(groupBy(all, categorical[0]), func(site rows) bool { return len(site) < 20 })
+		}
+		s.vectorize(all, text, sites)
 	}
 	for _, target := range slices.Concat(categorical[:min(1, len(categorical))], numeric[:min(1, len(numeric))]) {
 		s.target = target
