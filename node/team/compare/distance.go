@@ -7,6 +7,7 @@ import (
 	"gonum.org/v1/gonum/stat"
 
 	"caucus/ml"
+	"caucus/ml/centroids"
 )
 
 func anyColumn(ml.Column) bool { return true }
@@ -72,10 +73,10 @@ func (f *File) moments(include func(ml.Column) bool) (list []moment) {
 			continue
 		}
 		mean, variance := nextFeature()
-		variance = max(variance, minScaledVariance)
 		if c.Date == "" && include(c) {
-			width := c.Max - c.Min
-			list = append(list, moment{key, c.Min + mean*width, variance * width * width, rows})
+			between := math.Sqrt(variance) * c.Extent().Width()
+			deviation := max(between, (c.Max-c.Min)/rangeDeviations) // centroids hide the spread within their clusters
+			list = append(list, moment{key, centroids.Unscale(&c, mean), deviation * deviation, rows})
 		}
 	}
 	return list

@@ -22,10 +22,10 @@ const (
 	maxInvertedAUC = 0.4
 
 	// Thresholds for telling other codes for the same classes from other classes. See rowDistance for the unit.
-	maxRenumberedDistance = 0.5      // for labels that count from 0 and from 1
-	maxSampleDistance     = 0.15     // for any other labels
-	minTells              = 10       // percent of the target that a feature explains, if classes differ clearly in it
-	minScaledVariance     = 1.0 / 36 // of a feature from 0 to 1; centroids hide the variance within their clusters
+	maxRenumberedDistance = 0.5  // for labels that count from 0 and from 1
+	maxSampleDistance     = 0.15 // for any other labels
+	minTells              = 10   // percent of the target that a feature explains, if classes differ clearly in it
+	rangeDeviations       = 5    // a published range spans at most about so many standard deviations
 
 	minApartColumns = 3 // so many unnamed columns with other values are no difference between sites
 )

@@ -123,9 +123,11 @@ func areBothEndsScaled(a, b *ml.Column) bool {
 	if a.Typical > b.Typical {
 		a, b = b, a
 	}
-	least := math.Sqrt(b.Typical / a.Typical)
-	isMinScaled := a.Min == 0 || b.Min/a.Min >= least
-	return isMinScaled && b.Max >= least*a.Max
+	times := b.Typical / a.Typical
+	if a.Min == 0 { // only the upper end tells, so it must fit better
+		return b.Max/a.Max >= times/2
+	}
+	return min(b.Min/a.Min, b.Max/a.Max) >= math.Sqrt(times)
 }
 
 // haveOneClassEach reports whether each of two files has a single class of its own. Classes can differ widely:
