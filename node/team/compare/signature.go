@@ -6,6 +6,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"gonum.org/v1/gonum/floats"
 	"gonum.org/v1/gonum/stat"
 
 	"caucus/ml"
@@ -13,20 +14,26 @@ import (
 )
 
 // A Signature tells whether the columns of two wide matrices mean the same, such as the words of a vectorizer. Ranges
-// cannot, since all such columns have about the same. Each field is a SimHash of how the columns rank in one statistic: a
-// bit is the sign of a sum to which each column adds or subtracts its rank. Unrelated rankings agree in half of the bits.
-// A field is nil if two halves of the table disagree about the ranking, so that another sample would as well.
+// cannot, since all such columns have about the same. It is a SimHash of one statistic of the columns: a bit is the sign
+// of a sum, to which each column adds or subtracts its value. Unrelated columns agree in half of the bits.
+//
+// At most one field is set, and only if two halves of the table agree about that statistic, as another sample would.
 type Signature struct {
 	Frequency []byte `json:"frequency,omitempty"` // how often a column is not 0
-	Size      []byte `json:"size,omitempty"`      // its mean where it is not 0
+	Size      []byte `json:"size,omitempty"`      // its mean where it is not 0, if all columns are about equally frequent
 }
 
 const (
 	signatureBytes      = sha256.Size
 	signatureCells      = 2_000_000 // of a larger table, a sample of rows is read
 	minSignatureColumns = 50
-	minReliability      = 0.3   // rank correlation between the halves; two whole tables then agree in about two thirds of the bits
-	maxChanceAgreement  = 0.575 // share of equal bits, 2.4 standard deviations above a half
+
+	// Limits for the correlation of a statistic between the two halves.
+	minFrequencyReliability = 0.5
+	minSizeReliability      = 0.3
+	maxNoiseReliability     = 0.2
+
+	maxChanceAgreement = 0.6 // share of equal bits, 3.2 standard deviations above a half
 )
 
 // NewSignature returns the signature of a table, or the zero value unless the model has many columns without names.
@@ -48,10 +55,15 @@ func NewSignature(columns []ml.Column, t *dataset.Dataset) Signature {
 			}
 		}
 	}
-	return Signature{
-		Frequency: hashIfReliable(columns, counts, columnCounts.frequency),
-		Size:      hashIfReliable(columns, counts, columnCounts.size),
+	frequencies, reliability := measure(counts, columnCounts.frequency, centred)
+	if reliability >= minFrequencyReliability {
+		return Signature{Frequency: simHash(columns, frequencies)}
 	}
+	sizes, sizeReliability := measure(counts, columnCounts.size, ranks)
+	if reliability < maxNoiseReliability && sizeReliability >= minSizeReliability {
+		return Signature{Size: simHash(columns, sizes)}
+	}
+	return Signature{}
 }
 
 // columnCounts sums up the values of one column that are not 0, in two halves.
@@ -67,9 +79,9 @@ func (c *columnCounts) add(x float64, row int) {
 	c.sum[turn] += x
 }
 
-// frequency returns the statistic of each half, and that of both together.
+// frequency returns the statistic of each half, and that of both together. The root evens out the noise of counts.
 func (c columnCounts) frequency() (first, second, both float64) {
-	return c.byRow[0], c.byRow[1], c.byRow[0] + c.byRow[1]
+	return math.Sqrt(c.byRow[0]), math.Sqrt(c.byRow[1]), math.Sqrt(c.byRow[0] + c.byRow[1])
 }
 
 // size is like frequency. It is NaN without values.
@@ -77,18 +89,26 @@ func (c columnCounts) size() (first, second, both float64) {
 	return c.sum[0] / c.count[0], c.sum[1] / c.count[1], (c.sum[0] + c.sum[1]) / (c.count[0] + c.count[1])
 }
 
-// hashIfReliable returns the SimHash of the columns' ranks in a statistic, or nil if its halves disagree.
-func hashIfReliable(columns []ml.Column, counts []columnCounts, statistic func(columnCounts) (a, b, both float64)) []byte {
+// measure returns a normalised statistic of each column, and its correlation between the halves, or 0 if that is undefined.
+func measure(counts []columnCounts, statistic func(columnCounts) (a, b, both float64), normalise func([]float64) []float64) ([]float64, float64) {
 	first := make([]float64, len(counts))
 	second := make([]float64, len(counts))
 	both := make([]float64, len(counts))
 	for j, c := range counts {
 		first[j], second[j], both[j] = statistic(c)
 	}
-	if reliability := stat.Correlation(ranks(first), ranks(second), nil); !(reliability >= minReliability) {
-		return nil
+	reliability := stat.Correlation(normalise(first), normalise(second), nil)
+	if math.IsNaN(reliability) {
+		reliability = 0
 	}
-	return simHash(columns, ranks(both))
+	return normalise(both), reliability
+}
+
+// centred subtracts the mean from the values, in place.
+func centred(values []float64) []float64 {
+	floats.AddConst(-values[0], values) // equal values become exactly 0, which their rounded mean would not do
+	floats.AddConst(-stat.Mean(values, nil), values)
+	return values
 }
 
 // ranks returns the rank of each value, centred on 0. Ties share their mean rank, and NaN gets 0.
@@ -124,23 +144,20 @@ func simHash(columns []ml.Column, values []float64) []byte {
 	return hash
 }
 
-// IsUnrelatedTo reports whether two signatures can be compared, and agree no more than by chance in any statistic.
-// Opposite rankings are related: the two halves of one centred table have them. other may be untrusted input.
+// IsUnrelatedTo reports whether two signatures have the same statistic, and agree no more than by chance. Opposite
+// ones are related: the two parts of one centred table have them. other may be untrusted input.
 func (s Signature) IsUnrelatedTo(other Signature) bool {
-	isCompared := false
-	for _, pair := range [][2][]byte{{s.Frequency, other.Frequency}, {s.Size, other.Size}} {
-		if len(pair[0]) != signatureBytes || len(pair[1]) != signatureBytes {
-			continue
-		}
-		differing := 0
-		for i := range signatureBytes {
-			differing += bits.OnesCount8(pair[0][i] ^ pair[1][i])
-		}
-		share := float64(differing) / (8 * signatureBytes)
-		if max(share, 1-share) > maxChanceAgreement {
-			return false
-		}
-		isCompared = true
+	return agreeByChance(s.Frequency, other.Frequency) || agreeByChance(s.Size, other.Size)
+}
+
+func agreeByChance(a, b []byte) bool {
+	if len(a) != signatureBytes || len(b) != signatureBytes {
+		return false
 	}
-	return isCompared
+	differing := 0
+	for i := range signatureBytes {
+		differing += bits.OnesCount8(a[i] ^ b[i])
+	}
+	share := float64(differing) / (8 * signatureBytes)
+	return max(share, 1-share) <= maxChanceAgreement
 }
