@@ -18,7 +18,7 @@ func gapCosts(card ml.Card) (costs []int) {
 	}
 	isMeasured := slices.ContainsFunc(card.Columns, func(c ml.Column) bool { return c.GapCost > 0 })
 	for _, c := range card.Columns {
-		isMinor := card.Facts.KnowsReliance() && !input.IsKeyFeature(c) && !slices.Contains(card.Facts.ImportantFeatures(), c.Name)
+		isMinor := card.Facts.KnowsReliance() && !input.IsKeyFeature(card, c) && !slices.Contains(card.Facts.ImportantFeatures(), c.Name)
 		isUsual := c.Empty || c.HasGaps // so the errors on the card include such rows
 		switch {
 		case isMeasured:
