@@ -44,13 +44,13 @@ func (n *node) learnsFrom() int {
 func (n *node) shareLargeRows(from, to int) {
 	var rows []api.Labelled
 	for i := from; i < to; i++ {
-		length := fmt.Sprintf("5.%03d1", i)
-		original := ml.Text("+" + length + strings.Repeat("0", 16_500))
-		rows = append(rows, api.Labelled{
-			Features:  &api.Features{ByName: map[string]ml.Value{"sepal_length": ml.Parse(length)}},
-			Originals: &api.Features{ByName: map[string]ml.Value{"sepal_length": original}},
-			Label:     "setosa",
-		})
+		var original strings.Builder
+		for j := 0; original.Len() < 16_500; j++ {
+			fmt.Fprint(&original, float64(i*j)/7)
+		}
+		length := ml.Number(5 + float64(i)/1000).WithOriginal(original.String())
+		row := api.Features{ByName: map[string]ml.Value{"sepal_length": length}}
+		rows = append(rows, api.Labelled{Features: &row, Label: "setosa"})
 	}
 	if _, err := n.AddLabels(n.t.Context(), rows); err != nil {
 		n.t.Fatal(err)

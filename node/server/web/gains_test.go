@@ -113,6 +113,38 @@ func TestScoresButtonSendsRowsAndPrivacySwitchStopsIt(t *testing.T) {
 	ana.wait(`document.getElementById("send-rows") && !document.getElementById("gains")`)
 }
 
+func TestScoresButtonAsksBeforeANewBudget(t *testing.T) {
+	ana, bo := newPerson(t), newPerson(t)
+	for p, rows := range map[*person]int{ana: 1100, bo: 400} {
+		p.see("#welcome", "Use my own data")
+		p.dropOn("#welcome", write(t, filepath.Join(t.TempDir(), "site.csv"), siteRows(rows, false)))
+		p.click("#learn")
+		p.seeAfterReload("predicts outcome")
+		p.wait(hasFocus("#data-outcome"))
+	}
+	ana.see("#invite-line", "outcome")
+	ana.copyInvitation("#invite")
+	bo.join("#team-join", "bo")
+	ana.visit("test")
+	ana.press("#send-rows", kb.Enter)
+	ana.see("#worth", "On 1,000 of your own rows")
+
+	ana.stop()
+	uploads, _ := filepath.Glob(filepath.Join(ana.home, "nodes", "*", "files", "site.csv"))
+	if len(uploads) != 1 {
+		t.Fatalf("the uploads are %v", uploads)
+	}
+	write(t, uploads[0], siteRows(300, false))
+	ana.serve(t)
+	ana.visit("test")
+	ana.press("#send-rows", kb.Enter) // although the setting is on
+	ana.see("#confirm", "1,000 rows have left so far")
+	ana.see("#confirm", "These columns leave: dose, age.")
+	ana.press("#confirm .primary", kb.Enter)
+	ana.see("#worth", "On 300 of your own rows")
+	ana.wait(`!document.getElementById("send-rows")`)
+}
+
 func TestScoresOfferNoButtonThatCannotWork(t *testing.T) {
 	for want, switches := range map[string]privacy.Switches{
 		"This page cannot change its settings": {},
