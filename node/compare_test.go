@@ -1,12 +1,14 @@
 package node_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"math"
 	"math/rand/v2"
 	"strings"
 	"testing"
 
+	"caucus/node/api"
 	"caucus/tests/simulation"
 )
 
@@ -74,7 +76,9 @@ func TestDataMismatchesAreReportedToBothNodes(t *testing.T) {
 				check(fmt.Sprint("compare ", err), found, c.want)
 				check("doctor", doctor, c.want)
 			}
-			check("the answer", strings.Join(reply(t, nodes[0], whole+"&for=anyone").Notes, " "), c.want)
+			var answer api.Consensus
+			_ = json.Unmarshal([]byte(get(nodes[0], "/consensus?wait=all&timeout=1m&for=anyone&"+whole, password(nodes[0]))), &answer)
+			check("the answer", strings.Join(answer.Notes, " "), c.want)
 			if c.untouched != "" {
 				check("another answer", strings.Join(reply(t, nodes[0], c.untouched+"&for=anyone").Notes, " "), "")
 			}

@@ -28,9 +28,9 @@ type Settings struct {
 	Label  string            `flag:"label" in:"up,train,export,probe" traits:"model,task,per-table,backup" description:"Target <COLUMN> (default: inferred)"`
 	As     string            `flag:"as" in:"up,train,export,probe" traits:"model,per-table" description:"<TASK> for a numeric target: number (regression) or labels (classification) (default: inferred; labels for a few distinct integers)"`
 	Sheet  string            `flag:"sheet" in:"up,train,export,probe" traits:"model,task,per-table,backup" description:"Read the worksheet <NAME> of an .xlsx file (default: the first with a table)"`
-	Drop   []string          `flag:"drop" in:"set,up,train,export,probe" traits:"model,per-table,backup,restriction" description:"Remove these comma-separated <COLUMNS> from your table and labelled rows, but not from the rows that you ask teammates to predict"`
+	Drop   []string          `flag:"drop" in:"set,up,train,export,probe" traits:"model,per-table,backup,restriction" description:"Keep these comma-separated <COLUMNS> on this machine: your model is trained without them, and they are blank in all rows that teammates get"`
 	Person string            `flag:"person" in:"set,up,train,export,probe" traits:"model,backup,restriction" description:"Treat rows with equal values in <COLUMN> as one person, in cross-validation and in what is shared; none says that there is no such column (default: inferred)"`
-	Ignore []string          `flag:"ignore" in:"set,train,export,probe" traits:"model,per-table" description:"Exclude these <COLUMNS> from the model's features; unlike --drop, this leaves them in your table and labelled rows"`
+	Ignore []string          `flag:"ignore" in:"set,train,export,probe" traits:"model,per-table" description:"Exclude these <COLUMNS> from the model's features; unlike --drop, this leaves them in your table, and teammates' models still get them"`
 	Params map[string]string `flag:"params" in:"set,train,export" traits:"model,per-table" description:"Hyperparameters as <KEY=VALUE> pairs, such as n_neighbors=7; see \"caucus train --help\""`
 
 	ModelFile          string `flag:"model-file" in:"export" traits:"selects,model,task,path" description:"Serve a trained model from <FILE>: ONNX, XGBoost JSON, or the output of \"caucus train\" or \"caucus pack\""`

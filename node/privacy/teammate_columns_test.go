@@ -94,6 +94,20 @@ func TestDroppedColumnIsBlankInRowsForMembers(t *testing.T) {
 	}
 }
 
+func TestSharedLabelledRowsHaveNoEncodingOfADroppedColumn(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		config := learning(t, "ana", withColumn("town_known", "1", "0"), "diagnosis")
+		config.Drop = []string{"town"}
+		ana := start(t, config)
+		bo := witnessOf(t, learning(t, "bo", withColumn("town_Oslo", "1", "0"), "diagnosis"), ana)
+		const row = `{"weight": 70, "town_known": 1, "town_Oslo": 1}`
+		has(t, ana.asOwner(`POST /labels [{"label": "ill", "features": `+row+`}]`), "200 {")
+		has(t, ana.asOwner("POST /labels/share {}"), "200 {")
+		eventually(t, `"town_known":1`, func() any { return bo.askAll() })
+		lacks(t, bo.askAll(), "town_Oslo")
+	})
+}
+
 func TestKeptColumnThatBeginsLikeADroppedOneIsSent(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		table := withColumn("age_unknown", "1", "0")

@@ -12,6 +12,7 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/input"
+	"caucus/node/privacy"
 	"caucus/node/team"
 )
 
@@ -130,9 +131,10 @@ func (s *Store) Share(version string) error {
 	return nil
 }
 
-// modelsIn returns the distinct lists of features of the team's models.
+// modelsIn returns the distinct lists of features of the team's models. The first has this node's, without dropped ones.
 func modelsIn(v *team.View) []input.Names {
-	models := []input.Names{v.Schema.Names}
+	isDropped := func(c ml.Column) bool { return slices.Contains(v.Self.Dropped, c.Name) }
+	models := []input.Names{input.NamesOf(slices.DeleteFunc(slices.Clone(v.Schema.Columns), isDropped))}
 	for _, m := range slices.Concat(v.Members, v.Away) {
 		if m.Profile == nil || m.OtherTask != "" {
 			continue
@@ -168,8 +170,15 @@ func (s *Store) usedColumns(rows []Packed) []string {
 		}
 	}
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(name string) bool {
-		return !slices.ContainsFunc(s.models, func(features input.Names) bool { return features.Has(name) })
+		isUsed := slices.ContainsFunc(s.models, func(features input.Names) bool { return features.Has(name) })
+		return !isUsed || s.encodesDropped(name)
 	})
+}
+
+// encodesDropped reports whether a column may be a one-hot encoding of a dropped one. The caller must hold s.mu.
+func (s *Store) encodesDropped(name string) bool {
+	isKept := s.models[0].Find(name) >= 0
+	return !isKept && privacy.DroppedFeatures([]ml.Column{{Name: name}}, s.config.Drop, nil) != nil
 }
 
 // takeShared recomputes s.shared. The caller must hold s.mu.
