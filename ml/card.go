@@ -43,6 +43,7 @@ type Card struct {
 	Dropped []string `json:"-"` // private columns, of which Redacted keeps only the name and the type
 
 	PersonCounts []map[string]int `json:"-"` // see CountingPersons
+	Persons      Persons          `json:"-"`
 
 	Spelling Spelling `json:"-"` // the names that Canonical has replaced; teammates get only the standard ones
 }

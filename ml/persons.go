@@ -19,6 +19,12 @@ const ManyPersons = 10
 var personName = regexp.MustCompile(`^(` + PersonNouns + `|id|pid|(full)?name)` + IDEnding +
 	`|^(` + PersonNouns + `)?(email(address)?|(tele)?phone|mrn)` + IDEnding)
 
+// Persons is what the owner of a model knows about the persons in its rows.
+type Persons struct {
+	AreUnknown bool     // Card.PersonCounts has only counted copies and objects once
+	Features   []string // those that identify them; they are as private as dropped ones, and blank in others' requests
+}
+
 // HasPersonName reports whether c is named like a column that identifies persons, such as patient_id or email. Numbers
 // under a plural, such as customers, are a count.
 func (c *Column) HasPersonName() bool {

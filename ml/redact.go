@@ -118,7 +118,7 @@ func (c Card) CountingPersons(counts []map[string]int) Card {
 
 // isPrivate reports whether nothing but the name and the type of a column may be published.
 func (c Card) isPrivate(column *Column) bool {
-	return slices.Contains(c.Dropped, column.Name) || column.MayIdentifyPersons()
+	return slices.Contains(c.Dropped, column.Name) || slices.Contains(c.Persons.Features, column.Name) || column.MayIdentifyPersons()
 }
 
 // removeValues deletes everything that c says about its training data, except how to parse a cell.

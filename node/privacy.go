@@ -26,7 +26,11 @@ func (c Config) RedactedCard() ml.Card {
 	return card.Redacted(c.MinRows)
 }
 
-func (c Config) wholeCard() ml.Card { return c.Model.Card().CountingPersons(c.PersonCounts) }
+func (c Config) wholeCard() ml.Card {
+	card := c.Model.Card().CountingPersons(c.PersonCounts)
+	card.Persons = c.Persons
+	return card
+}
 
 // card returns the redacted description of the model that other members get.
 func (c Config) card() team.Card {
@@ -39,7 +43,7 @@ func (c Config) card() team.Card {
 		card.Spelling = c.Table.Spelling
 	}
 	if t := c.Table; t != nil && t.Len() >= c.MinRows {
-		card.StatesPersons = t.StatesPersons
+		card.StatesPersons = t.Persons != nil
 		card.Skew = weight.ClassImbalance(t.Y, len(t.Labels))
 		if !card.IsImageModel() {
 			card.Spare = heldout.UnusedColumns(c.Model, t)
@@ -52,12 +56,12 @@ func (c Config) card() team.Card {
 	return card
 }
 
-// withheldFeatures returns the table's features that c.Withheld or c.Drop names, in any spelling, and a guessed person column.
+// withheldFeatures returns the table's features that c.Withheld or c.Drop names, in any spelling, and those that identify persons.
 func (c Config) withheldFeatures() []string {
 	if c.Table == nil {
 		return nil
 	}
-	names := slices.Concat(c.Withheld, c.Drop, []string{c.Table.PersonsFrom()})
+	names := slices.Concat(c.Withheld, c.Drop, c.Table.Identifying)
 	names = slices.DeleteFunc(names, func(name string) bool { return name == "" })
 	return privacy.DroppedFeatures(slices.Concat(c.Table.Columns, c.Table.Constant), names, nil)
 }
@@ -161,7 +165,9 @@ func (n *Node) countSentRows(model ml.Model) {
 // sheet returns the report on what data leaves this node: f, updated with the current members and the counts of data sent.
 func (n *Node) sheet(f privacy.Facts) api.Sheet {
 	v := n.team.CurrentView()
-	f.Name, f.Card, f.Whole = n.Name(), v.Self.Card, v.Self.Model.Card().CountingPersons(f.Whole.PersonCounts)
+	whole := v.Self.Model.Card().CountingPersons(f.Whole.PersonCounts)
+	whole.Persons = f.Whole.Persons
+	f.Name, f.Card, f.Whole = n.Name(), v.Self.Card, whole
 	f.Public = cmp.Or(n.public.URL(), f.Public)
 	labelled := n.addOns.labels()
 	f.Labelled = labelled.Given[n.Name()] - labelled.Withheld

@@ -140,17 +140,17 @@ func (d *draft) fewCentroidsNote(minRows int) []string {
 	return []string{fmt.Sprintf(text, max(minRows, centroids.MinRows), count)}
 }
 
-// groupsOfParent clusters a notebook's rows by the columns that are not dropped.
+// groupsOfParent clusters a notebook's rows by the columns that are neither dropped nor identify persons.
 func (d *draft) groupsOfParent(all []ml.Column, minRows int) *centroids.Set {
 	var kept []int
 	for j, c := range all {
-		if !slices.Contains(d.Policy.Dropped, c.Name) {
+		if !slices.Contains(d.Policy.Dropped, c.Name) && !slices.Contains(d.Persons.Features, c.Name) {
 			kept = append(kept, j)
 		}
 	}
 	columns := table.Pick(all, kept)
 	rows := d.parent.rows
-	related := centroids.Relations{Individuals: d.parent.persons, ArePersons: d.parent.persons != nil}
+	related := centroids.Relations{Individuals: d.parent.persons, ArePersons: !d.Persons.AreUnknown}
 	if d.Table != nil && d.Table.Individuals != nil {
 		rows = table.Pick(rows, d.Table.InFile) // the table lacks the rows without a target
 		related = centroids.RelationsIn(d.Table)

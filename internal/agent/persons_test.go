@@ -1,11 +1,17 @@
 package agent_test
 
 import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/train"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 )
@@ -15,6 +21,51 @@ func patients() []string {
 	lines := visits()
 	lines[0] = strings.Replace(lines[0], "nr", "patient_id", 1)
 	return lines
+}
+
+func TestOnlyTheOwnerCanLookAPersonUpInAModelFile(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana, bo := newPerson(t, "ana"), newPerson(t, "bo")
+		lines := []string{"patient_id,pulse,stays"}
+		for i := range 240 {
+			lines = append(lines, fmt.Sprintf("P%d,%d,%t", i/20, 60+i%20, i/20%2 == 0))
+		}
+		table := ana.write("t.csv", lines)
+		whole, err := dataset.Open(table, dataset.Options{Person: dataset.NoPersons})
+		ana.check(err)
+		model, err := train.New(t.Context(), whole, train.Options{Kind: "linear", Save: true})
+		ana.check(err)
+		var file bytes.Buffer
+		ana.check(model.Save(&file))
+		ana.check(os.WriteFile(ana.path("ids.caucus"), file.Bytes(), 0o600))
+		bo.serve(bo.write("own.csv", lines[:200]), "--model=bayes")
+
+		for _, args := range [][]string{{"--join", bo.link().String()}, {"--data", table, "--label=stays"}} {
+			ana.serve(append(args, "--model-file", ana.path("ids.caucus"))...)
+			bo.cardOf(ana)
+			for name, c := range map[string]struct {
+				asker          *person
+				path, password string
+				findsPerson    bool
+			}{
+				"the owner":  {ana, "/predict", ana.Password, true},
+				"a guest":    {ana, "/predict", "", false},
+				"a teammate": {bo, fmt.Sprint("/via/", ana.members().Self, "/predict"), bo.Password, false},
+			} {
+				label := func(id string) string {
+					body := strings.NewReader(`{"features": {"patient_id": "` + id + `", "pulse": 70}}`)
+					_, reply, err := c.asker.Send("POST "+c.path, body, "Authorization", strings.TrimSuffix("Bearer "+c.password, "Bearer "))
+					ana.check(err)
+					var prediction struct{ Label string }
+					ana.check(json.Unmarshal([]byte(reply), &prediction))
+					return prediction.Label
+				}
+				if first, second := label("P0"), label("P1"); first == "" || (first != second) != c.findsPerson {
+					t.Errorf("with %v, %s gets %q and %q", args, name, first, second)
+				}
+			}
+		}
+	})
 }
 
 func TestPersonNoneEndsWithItsTableAndReachesNoTeammate(t *testing.T) {

@@ -6,12 +6,9 @@ import (
 	"strings"
 	"unicode"
 
-	"caucus/internal/advice"
 	"caucus/internal/phrase"
 	"caucus/internal/settings"
 	"caucus/ml"
-	"caucus/ml/dataset"
-	"caucus/ml/rowmatch"
 	"caucus/node/privacy"
 )
 
@@ -31,27 +28,10 @@ func (h *Host) restrict(d *draft, wanted spec) error {
 		return err
 	}
 	h.addParentTable(d, wanted.Drop, wanted.Person)
-	switch {
-	case d.parent.persons != nil:
-		for j, column := range card.Columns {
-			cell := func(i int) ml.Value { return d.parent.rows[i].At(j) }
-			d.PersonCounts = append(d.PersonCounts, column.CountPersons(d.parent.persons, cell))
-		}
-		h.note(d, d.personFeatureNote(wanted, "Add it to drop=, or make it the index of X and refit the model")...)
-	case d.Table != nil && d.Table.Persons != nil && (d.Table.StatesPersons || wanted.Person == ""):
-		d.PersonCounts = personCounts(card, d.Table)
-		h.note(d, d.personFeatureNote(wanted, "Drop it, or train the model without it")...)
-	case wanted.Person == "" || dataset.IsNoPersons(wanted.Person):
-	case d.parent.rows != nil && !slices.Contains(wanted.Optional, wanted.Person):
-		return fmt.Errorf("the model has no feature %q with enough persons. Share it again, with person=", wanted.Person)
-	case d.parent.rows != nil || isOwnFile:
-		d.lacksPersons = true
-		d.PersonCounts = make([]map[string]int, len(card.Columns))
-		const text = "no centroids leave, and no categories, since your rows lack the stated persons: %s. " +
-			"Scores may be optimistic, as a person's rows can be in several folds. %v"
-		h.note(d, fmt.Sprintf(text, wanted.Person, advice.ChoosePerson))
-		h.Terminal.Advised([]advice.Advice{advice.ChoosePerson})
+	if err := h.checkStatedPersons(d, wanted); err != nil {
+		return err
 	}
+	h.protectPersons(d, wanted)
 	return nil
 }
 
@@ -108,51 +88,4 @@ func absentFeatures(card ml.Card, s settings.Settings) []string {
 	return slices.DeleteFunc(slices.Clone(s.Drop), func(name string) bool {
 		return ml.FindName(known, name) >= 0 || privacy.DroppedFeatures(card.Columns, []string{name}, nil) != nil
 	})
-}
-
-// personFeatureNote warns if a trained model takes the person column as a feature. The column is not dropped
-// automatically, since the model could then no longer be lent.
-func (d *draft) personFeatureNote(wanted spec, remedy string) []string {
-	card := d.Model.Card()
-	j := card.Find(wanted.Person)
-	if j < 0 || privacy.DroppedFeatures(card.Columns[j:j+1], wanted.Drop, nil) != nil {
-		return nil
-	}
-	const text = "the person column %q is also a feature, so the model card and centroids can reveal real ids. %s"
-	return []string{fmt.Sprintf(text, card.Columns[j].Name, remedy)}
-}
-
-// personCounts returns ml.Card.PersonCounts for a model that may have been trained elsewhere.
-func personCounts(card ml.Card, t *dataset.Dataset) []map[string]int {
-	counts := make([]map[string]int, len(card.Columns))
-	names := ml.Names(t.Columns)
-	for j, column := range card.Columns {
-		if i := ml.FindName(names, column.Name); i >= 0 {
-			counts[j] = t.Columns[i].Uses
-		}
-	}
-	return counts
-}
-
-// personsIn returns the person of each row, counted from 1, if a feature identifies them all. Otherwise it returns nil.
-func (p fromParent) personsIn(card ml.Card, feature string) []int32 {
-	j := card.Find(feature)
-	if feature == "" || j < 0 {
-		return nil
-	}
-	var ids []string
-	for _, row := range p.rows {
-		if row.At(j).IsUnknown() {
-			return nil
-		}
-		ids = append(ids, rowmatch.NormalID(row.At(j).String()))
-	}
-	persons, count := rowmatch.FirstRows(ids)
-	if count < dataset.MinPersons {
-		return nil
-	}
-	for i := range persons {
-		persons[i]++
-	}
-	return persons
 }

@@ -76,7 +76,9 @@ func TestAModelFileKeepsDropAndPerson(t *testing.T) {
 		ana.shows("To lift these restrictions, restart with --drop= --person=")
 
 		ana.serve("--model-file", ana.path("all.caucus"), "--data", table, "--label=stays", "--drop=", "--person=pulse")
-		ana.shows(`the person column "pulse" is also a feature`)
+		if card := bo.cardOf(ana); card.Columns[card.Find("pulse")].HasRange() {
+			t.Errorf("the person column is a feature, and bo has its range: %+v", card.Columns)
+		}
 	})
 }
 

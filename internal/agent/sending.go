@@ -9,6 +9,7 @@ import (
 	"caucus/internal/phrase"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
+	"caucus/ml/dataset"
 	"caucus/ml/train"
 	"caucus/node/scoring/sample"
 )
@@ -40,6 +41,13 @@ func (h *runner) renewBudget(c change) error {
 func (h *Host) applySendRows(ctx context.Context, d *draft, wanted spec) error {
 	d.SendsRows = false
 	ids := append(d.parent.idFeatureNames(d.Model.Card()), wanted.ID, wanted.Person)
+	if d.Table != nil && dataset.IsNoPersons(wanted.Person) {
+		for _, c := range d.Table.Columns {
+			if c.MayIdentifyPersons() {
+				ids = append(ids, c.Name)
+			}
+		}
+	}
 	d.Withheld = slices.Concat(wanted.Ignore, ids) // the web UI names the other columns before the setting is on
 	if !wanted.SendRows {
 		return nil

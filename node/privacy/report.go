@@ -60,7 +60,7 @@ func (f Facts) With(setting, value string) string { return plain.Line(f.Again(se
 func (f Facts) Lends() bool { return f.Card.IsLender() }
 
 // CountsPersons reports whether a listed category needs several persons, and not only rows.
-func (f Facts) CountsPersons() bool { return f.Whole.PersonCounts != nil }
+func (f Facts) CountsPersons() bool { return countsPersons(f.Whole) }
 
 // Units returns what is counted to decide whether a category is rare.
 func (f Facts) Units() string { return unitsOf(f.Whole) }

@@ -119,6 +119,11 @@ func LentModelDisclosure(whole ml.Card, unlisted []string, minRows int) string {
 	if lacksPersons(whole) {
 		hidden = "all text categories, even those of a single person"
 	}
+	for _, c := range whole.Columns {
+		if c.MayIdentifyPersons() || slices.Contains(whole.Persons.Features, c.Name) {
+			hidden = fmt.Sprintf("each value of %s with its prediction, and %s", c.Name, hidden)
+		}
+	}
 	text := "The copy can reveal exact ranges, words from free-text columns, and numbers used as categories. It also reveals " + hidden
 	if unlisted != nil {
 		return fmt.Sprintf("%s, and lists %s.", text, strings.Join(unlisted, ", and "))
@@ -126,8 +131,10 @@ func LentModelDisclosure(whole ml.Card, unlisted []string, minRows int) string {
 	return fmt.Sprintf("%s (your model has %d).", text, len(whole.RareCategories(minRows)))
 }
 
+func countsPersons(whole ml.Card) bool { return whole.PersonCounts != nil && !whole.Persons.AreUnknown }
+
 func unitsOf(whole ml.Card) string {
-	if whole.PersonCounts != nil {
+	if countsPersons(whole) {
 		return "persons"
 	}
 	return "rows"
@@ -136,7 +143,7 @@ func unitsOf(whole ml.Card) string {
 // lacksPersons reports whether the model card hides all categories because their persons could not be counted.
 func lacksPersons(whole ml.Card) bool {
 	isCounted := func(counts map[string]int) bool { return counts != nil }
-	if whole.PersonCounts == nil || slices.ContainsFunc(whole.PersonCounts, isCounted) {
+	if !countsPersons(whole) || slices.ContainsFunc(whole.PersonCounts, isCounted) {
 		return false
 	}
 	return len(whole.RareCategories(ml.MinRows)) > 0

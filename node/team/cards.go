@@ -135,6 +135,7 @@ func (t *Team) UnredactedCard(m ml.Model) ml.Card {
 	card.Facts = cmp.Or(t.heldOutFacts.Load(), card.Facts)
 	card.ConsecutiveFolds = card.ConsecutiveFolds || t.hasConsecutiveFolds.Load()
 	card.Dropped = t.dropped
+	card.Persons = t.persons
 	if !t.spelling.IsZero() {
 		card.Spelling = t.spelling
 	}

@@ -105,7 +105,7 @@ type Card struct {
 
 	RowIDs *RowIDs `json:"row_ids,omitempty"` // nil without --id
 
-	StatesPersons bool `json:"states_persons,omitempty"` // --person groups its folds
+	StatesPersons bool `json:"states_persons,omitempty"` // stated or recognised persons group its folds
 
 	// Credit says how well each model predicts this member's training rows; the key is the ID of the model's owner. It covers
 	// the models that teammates have lent to the member, and the member's own, which is scored out of fold.

@@ -1,13 +1,18 @@
 """The node reads the training rows as the user means them: whose they are, and which column is the target."""
 
+import json
+import re
 from collections.abc import Callable
 from typing import Any
 
 import numpy
 import pandas
 import pytest
-from sklearn.linear_model import LinearRegression
+from sklearn.compose import make_column_transformer
+from sklearn.linear_model import LinearRegression, LogisticRegression
 from sklearn.neighbors import KNeighborsRegressor
+from sklearn.pipeline import make_pipeline
+from sklearn.preprocessing import OneHotEncoder
 
 import caucus
 
@@ -40,20 +45,56 @@ def test_a_stated_person_counts_once_in_a_centroid(share: Share) -> None:
         share(LinearRegression().fit(X, y), X, y, person=ids, groups=60)
 
 
-@pytest.mark.filterwarnings("error:.*also a feature")
-def test_a_person_column_that_teammates_see_gives_a_warning(share: Share) -> None:
+def clinic() -> tuple[Any, Any, Any]:
+    """Return a model that has memorised 40 patients, and its X and y. Only the first patient is from Tinyville."""
+    random = numpy.random.default_rng(0)
+    patient = numpy.arange(40).repeat(8)
+    town = numpy.where(patient == 0, "Tinyville", "Oslo")
+    X = pandas.DataFrame({"patient_id": [f"P{i}" for i in patient], "town": town, "pulse": random.normal(size=320)})
+    y = pandas.Series(patient % 2, name="ill")
+    encoder = make_column_transformer((OneHotEncoder(handle_unknown="ignore"), ["patient_id", "town"]))
+    return make_pipeline(encoder, LogisticRegression()).fit(X, y), X, y
+
+
+def looked_up(node: caucus.Node) -> int:
+    """Return how many different classes a client gets for two patients of different classes."""
+    rows = [{"patient_id": patient, "town": "Oslo", "pulse": 0} for patient in ("P2", "P3")]
+    return len({node.ask("/predict", {"features": row})["label"] for row in rows})
+
+
+@pytest.mark.parametrize("has_y", [True, False])
+def test_a_recognised_person_is_no_lookup_for_guests(share: Share, has_y: bool) -> None:
+    model, X, y = clinic()
+    with pytest.warns(UserWarning, match='patient_id seems to identify persons.*person="none"'):
+        node = share(model, X, y if has_y else None)
+    guest = caucus.Node(node.url)
+    assert not re.search(r"P\d|Tinyville", json.dumps(guest.ask("/card")))
+    assert (looked_up(node), looked_up(guest)) == (2, 1)
+
+
+def test_person_none_lasts_for_one_call_and_lists_no_id(share: Share) -> None:
+    model, X, y = clinic()
+    guest = caucus.Node(share(model, X, y, name="ana", person="none").url)
+    assert not re.search(r"P\d", json.dumps(guest.ask("/card")))
+    assert looked_up(guest) == 2
+    with pytest.warns(UserWarning, match="seems to identify persons"):
+        assert looked_up(caucus.Node(share(model, X, y, name="ana").url)) == 1
+
+
+def test_copies_of_a_row_list_no_category(share: Share) -> None:
+    _, X, y = clinic()
+    X = X.drop(columns="patient_id").iloc[[0] * 30 + list(range(8, 320))]
+    node = share(lambda rows: (rows.pulse > 0).astype(int), X, y[X.index])
+    assert "Tinyville" not in json.dumps(caucus.Node(node.url).ask("/card"))
+
+
+def test_a_stated_person_column_that_is_a_feature_has_no_range(share: Share) -> None:
     X, y, ids = visits()
     table = X.assign(case=ids + 7000)
     model = LinearRegression().fit(table, y)
     for person in "case", None:  # the second call has the saved value
-        with pytest.warns(UserWarning, match='"case" is also a feature'):
-            node = share(model, table, y, name="ana", person=person)
-    assert caucus.Node(node.url).ask("/card")["columns"][-1]["max"] > 7000
-    with pytest.warns(UserWarning, match="still uses dropped columns"):
-        node = share(model, table, y, name="ana", drop=["case"])
-    assert not caucus.Node(node.url).ask("/card")["columns"][-1].get("max")
-    with pytest.warns(UserWarning, match='"case" is also a feature'):
-        node.set(drop=[])
+        node = share(model, table, y, name="ana", person=person)
+        assert not caucus.Node(node.url).ask("/card")["columns"][-1].get("max")
     for rows in table, table.set_index("case"):
         share(LinearRegression().fit(X, y), rows, y.to_numpy(), name="bo", person="case")
 

@@ -92,7 +92,6 @@ def test_send_rows_lasts_one_call(share: Share, capsys: Output) -> None:
     assert CONSENT not in capsys.readouterr().out
 
 
-@pytest.mark.filterwarnings("ignore:.*also a feature")
 @pytest.mark.parametrize("person", ["name", "column", "floats"])
 def test_teammates_get_no_id_and_no_person(share: Share, person: str) -> None:
     model, X, y = site(1)

@@ -1,0 +1,149 @@
+package agent
+
+import (
+	"fmt"
+	"slices"
+
+	"caucus/internal/advice"
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/ml/rowmatch"
+	"caucus/ml/table"
+	"caucus/node/privacy"
+)
+
+// checkStatedPersons withholds all centroids and categories if the rows lack the column of --person.
+func (h *Host) checkStatedPersons(d *draft, wanted spec) error {
+	isStated := wanted.Person != "" && !dataset.IsNoPersons(wanted.Person)
+	isFound := d.parent.persons != nil || d.Table != nil && d.Table.StatesPersons
+	isOwnFile := wanted.HasTable() && !wanted.IsForeign
+	switch {
+	case !isStated || isFound:
+	case d.parent.rows != nil && !slices.Contains(wanted.Optional, wanted.Person):
+		return fmt.Errorf("the model has no feature %q with enough persons. Share it again, with person=", wanted.Person)
+	case d.parent.rows != nil || isOwnFile:
+		d.lacksPersons = true
+		const text = "no centroids leave, and no categories, since your rows lack the stated persons: %s. " +
+			"Scores may be optimistic, as a person's rows can be in several folds. %v"
+		h.note(d, fmt.Sprintf(text, wanted.Person, advice.ChoosePerson))
+		h.Terminal.Advised([]advice.Advice{advice.ChoosePerson})
+	}
+	return nil
+}
+
+// protectPersons makes the model card count each person, and the copies of a row, once. It also finds the features that
+// identify persons, which a model that was trained elsewhere may have.
+func (h *Host) protectPersons(d *draft, wanted spec) {
+	card := d.Model.Card()
+	var identifying []string
+	hasPersons := d.parent.persons != nil
+	if hasPersons {
+		identifying = append(d.parent.idFeatureNames(card), wanted.Person)
+		identifying = slices.DeleteFunc(identifying, func(name string) bool { return name == wanted.ID })
+	}
+	t := d.Table
+	if t == nil && d.parent.rows != nil && !hasPersons {
+		t = d.parent.tableWithoutTarget(card, wanted.Person)
+		d.parent.persons = t.Individuals
+	}
+	if t != nil && t.Persons != nil {
+		hasPersons = true
+		identifying = slices.Concat(identifying, t.Identifying, []string{t.PersonsFrom()})
+	}
+	var guessed string // unless the table's notes have said so
+	if d.parent.rows != nil && t != nil && !t.StatesPersons {
+		guessed = t.PersonsFrom()
+	}
+	if t == nil && !hasPersons && !dataset.IsNoPersons(wanted.Person) {
+		guessed = personCategories(card)
+	}
+	identifying = slices.DeleteFunc(append(identifying, guessed), func(name string) bool { return name == "" })
+	d.Persons.Features = privacy.DroppedFeatures(card.Columns, identifying, nil)
+	d.Persons.AreUnknown = !hasPersons && !d.lacksPersons
+	d.PersonCounts = d.countIndividuals(card)
+
+	if guessed != "" {
+		const text = "%s seems to identify persons, so it is blank in the requests of guests and teammates. %v"
+		h.note(d, fmt.Sprintf(text, guessed, advice.DenyPersons))
+	}
+}
+
+// personCategories returns the feature whose categories seem to be persons, or "". It is for a model without rows.
+func personCategories(card ml.Card) string {
+	for _, c := range card.Columns {
+		if c.Text && c.MayIdentifyPersons() {
+			return c.Name
+		}
+	}
+	return ""
+}
+
+// countIndividuals returns ml.Card.PersonCounts, or nil if each row counts.
+func (d *draft) countIndividuals(card ml.Card) []map[string]int {
+	counts := make([]map[string]int, len(card.Columns))
+	rows, individuals := d.parent.rows, d.parent.persons
+	if d.Table != nil {
+		individuals = d.Table.Individuals
+	}
+	switch {
+	case d.lacksPersons:
+		return counts
+	case individuals == nil:
+		return nil
+	case rows == nil:
+		return personCounts(card, d.Table)
+	case d.Table != nil:
+		rows = table.Pick(rows, d.Table.InFile) // the table lacks the rows without a target
+	}
+	for j, column := range card.Columns {
+		counts[j] = column.CountPersons(individuals, func(i int) ml.Value { return rows[i].At(j) })
+	}
+	return counts
+}
+
+// tableWithoutTarget reads the rows of a notebook that has sent no targets, only to learn how they are related. The
+// result is empty if they have no usable feature.
+func (p fromParent) tableWithoutTarget(card ml.Card, person string) *dataset.Dataset {
+	p.answers = slices.Repeat([]ml.Value{ml.Text("unknown target")}, len(p.rows))
+	card.Number = nil
+	t, err := p.table(card, nil, person)
+	if err != nil || t.Len() != len(p.rows) {
+		return &dataset.Dataset{}
+	}
+	return t
+}
+
+// personCounts returns ml.Card.PersonCounts for a model that may have been trained elsewhere.
+func personCounts(card ml.Card, t *dataset.Dataset) []map[string]int {
+	counts := make([]map[string]int, len(card.Columns))
+	names := ml.Names(t.Columns)
+	for j, column := range card.Columns {
+		if i := ml.FindName(names, column.Name); i >= 0 {
+			counts[j] = t.Columns[i].Uses
+		}
+	}
+	return counts
+}
+
+// personsIn returns the person of each row, counted from 1, if a feature identifies them all. Otherwise it returns nil.
+func (p fromParent) personsIn(card ml.Card, feature string) []int32 {
+	j := card.Find(feature)
+	if feature == "" || j < 0 {
+		return nil
+	}
+	var ids []string
+	for _, row := range p.rows {
+		if row.At(j).IsUnknown() {
+			return nil
+		}
+		ids = append(ids, rowmatch.NormalID(row.At(j).String()))
+	}
+	persons, count := rowmatch.FirstRows(ids)
+	if count < dataset.MinPersons {
+		return nil
+	}
+	for i := range persons {
+		persons[i]++
+	}
+	return persons
+}
