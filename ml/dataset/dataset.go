@@ -171,11 +171,7 @@ func choose(rows *tablefile.Table, o Options) (*Dataset, error) {
 	t := &Dataset{Target: label.Name, AnswerName: label.Name, Dropped: f.unwanted, hashes: rowmatch.FileHashes(f.Rows, kept, label)}
 	t.FormerNames = f.FormerNames
 	t.NotDropped = f.absent
-	for i := 0; len(t.InFile) < f.Rows; i++ {
-		if f.Totals == nil || !f.Totals[i] {
-			t.InFile = append(t.InFile, i)
-		}
-	}
+	t.InFile = f.InFile
 	if t.IDs, err = f.readIDs(label); err != nil {
 		return nil, err
 	}

@@ -21,7 +21,6 @@ type Table struct {
 	Notes   []string        // messages for the user about how the file was read
 	Advice  []advice.Advice // the advice in Notes
 	InFile  []int           // for each row, its index in the Reader; totals, and rows outside the sample, leave gaps
-	Totals  []bool          // marks those gaps
 
 	FormerNames map[string]string // see Reader.FormerNames
 
@@ -75,10 +74,6 @@ func read(r *Reader, limit capacity) (*Table, error) {
 		}
 		t.InFile = table.Filter(t.InFile, keep)
 		t.note("Skipped (totals of other rows): %s, such as %.100q.", phrase.Count(n, "row", "rows"), strings.Join(Filled(first), " "))
-	}
-	t.Totals = slices.Repeat([]bool{true}, rows.seen)
-	for _, index := range t.InFile {
-		t.Totals[index] = false
 	}
 	t.Notes = append(t.Notes, table.InferForms(t.Columns, r.Separator())...)
 	if sheet, ok := r.source.(sheetRows); ok {
