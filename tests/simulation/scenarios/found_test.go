@@ -63,22 +63,28 @@ func TestLateGossipDoesNotBringBackLabelledRows(t *testing.T) {
 		di types data=shared drop=true join=ana model=tree
 		all wait 2s
 		ana labels 11
+		ana labels share
 		ana labels 5
+		ana labels share
 		all wait 120ms
 		bo types
 		all wait 10s
 		ana stops
 		ana labels 2
+		ana labels share
 		all wait 2ms
 		ana labels clear
 		all wait 2ms
 		bo labels 11
+		bo labels share
 		all wait 2ms
 		bo asks
 		bo labels 5
+		bo labels share
 		ana labels clear
 		all wait 1s
 		ana labels 11
+		ana labels share
 		all wait 20ms
 		cy labels clear
 		all wait 3s
@@ -94,8 +100,10 @@ func TestLateGossipDoesNotBringBackLabelledRows(t *testing.T) {
 		cy labels clear
 		all wait 120ms
 		bo labels 11
+		bo labels share
 		di labels undo
 		di labels 11
+		di labels share
 		all wait 120ms
 		di asks
 		all wait 20ms
@@ -104,7 +112,9 @@ func TestLateGossipDoesNotBringBackLabelledRows(t *testing.T) {
 		cy labels clear
 		all wait 40ms
 		cy labels 2
+		cy labels share
 		cy labels 5
+		cy labels share
 		bo is-killed
 		bo types
 		ana types
@@ -113,13 +123,16 @@ func TestLateGossipDoesNotBringBackLabelledRows(t *testing.T) {
 		all wait 10ms
 		all wait 30s
 		di labels 2
+		di labels share
 		all wait 400ms
 		ana labels 11
+		ana labels share
 		ana labels clear
 		all wait 10ms
 		all wait 3s
 		ana labels undo
 		ana labels 2
+		ana labels share
 		all wait 250ms
 		all wait 1ms
 		all calm
@@ -219,10 +232,13 @@ func TestLabelUndoAfterRestartReachesAllMembers(t *testing.T) {
 		ed types data=own drop=true join=bo model=tree
 		flo types data=own join=di model=knn lend=true labels-from=members
 		cy labels 2
+		cy labels share
 		all wait 100ms
 		all calm
 		cy labels 5
+		cy labels share
 		cy labels 2
+		cy labels share
 		cy clicks model=linear lend=true
 		cy labels undo
 	`)
@@ -283,6 +299,7 @@ func TestOfflineLendersVotesSurviveLateLabelledRows(t *testing.T) {
 		bo types data=own join=ana model=tree lend=true answers=asked
 		cy types data=own join=ana model=tree labels-from=members
 		ana labels 5
+		ana labels share
 		all calm
 		bo stops
 		all calm
@@ -381,6 +398,7 @@ func TestARowWithAnUnknownCategoryIsExplainedWithItsOwnWeights(t *testing.T) {
 		bo edits case
 		bo types
 		cy labels 2
+		cy labels share
 		cy asks here
 		all wait 120ms
 		cy asks
@@ -481,7 +499,9 @@ func TestRowsLabelledUnderHereStayAfterIt(t *testing.T) {
 		ana types data=shared labels-from=members
 		bo types data=shared join=ana here=true
 		bo labels 11
+		bo labels share
 		bo types here=false
 		bo labels 5
+		bo labels share
 	`)
 }
