@@ -133,7 +133,7 @@ func (n *Node) checkModel(ctx context.Context) (found []api.Finding) {
 		wrong("Its features have no names.", note)
 	}
 	for _, d := range view.Findings()[:min(len(view.Findings()), 5)] {
-		wrong(d.Text, "To compare the members' tables, run: caucus compare")
+		wrong(d.Text, "To compare the members' tables, run: caucus compare --node "+n.team.CurrentView().Address)
 	}
 	if err == nil { // if Predict failed, the model's notes would only repeat that error
 		for _, note := range members[0].Notes {

@@ -68,7 +68,7 @@ func (n *Node) replicasNote(view *team.View) note.List {
 	if missing == 0 || missing < voting {
 		return nil
 	}
-	return note.List{note.HalfOffline.With("members", names).WithFix(advice.Retire)}
+	return note.List{note.HalfOffline.With("members", names).WithFix(advice.Retire.On(view.Address))}
 }
 
 // findingsOf returns notes as the failed checks of one of doctor's questions.

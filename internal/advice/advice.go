@@ -23,6 +23,15 @@ type Advice struct {
 	Value   string `json:"value,omitempty" description:"Its new value; a list is one line of CSV."`
 }
 
+// On returns advice that ends with a command, directed to the node at an address such as localhost:5001. Without that,
+// the command would act on the node that was started last. address may be empty.
+func (a Advice) On(address string) Advice {
+	if address != "" {
+		a.Text += " --node " + address
+	}
+	return a
+}
+
 // Error returns the sentence for a terminal. It lets an error wrap an Advice with %w.
 func (a Advice) Error() string { return a.Text }
 

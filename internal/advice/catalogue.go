@@ -1,5 +1,7 @@
 package advice
 
+// Advice that ends with a command for a running node needs Advice.On.
+
 // Advice about the training data.
 var (
 	ChooseData     = Advice{Code: "choose_data", Text: "Pass your table with --data FILE"}

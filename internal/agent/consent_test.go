@@ -124,11 +124,10 @@ func TestConsentsEndInAnotherTeam(t *testing.T) {
 }
 
 func TestConsentsEndInTheTeamOfAVariable(t *testing.T) {
-	simulation.Run(t, func(t *simulation.T) {
+	simulation.RunAlone(t, func(t *simulation.T) {
 		ana, _ := sharer(t, "--lend", "--send-rows")
 		cy := newWitness(t, "cy")
-		os.Setenv("CAUCUS_JOIN", cy.link().String())
-		defer os.Unsetenv("CAUCUS_JOIN")
+		t.Setenv("CAUCUS_JOIN", cy.link().String())
 		ana.serve().shows(`the setting "lend" was for another team`)
 		cy.wantGot(13579, 0, 0)
 	})

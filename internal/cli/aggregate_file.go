@@ -69,7 +69,7 @@ func (a *aggregation) voteOnFile(ctx context.Context, p *aggregate.Poll) error {
 	}
 	if out.Scores != nil {
 		report.AddCells(out.Scores)
-		showEvaluation(*out.Scores, report.Columns{}, "")
+		showEvaluation(*out.Scores, report.Columns{})
 	}
 	return nil
 }

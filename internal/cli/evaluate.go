@@ -15,7 +15,6 @@ import (
 	"caucus/internal/advice"
 	"caucus/internal/output"
 	"caucus/internal/terminal"
-	"caucus/internal/terminal/describe"
 	"caucus/node/api"
 	"caucus/node/note"
 	"caucus/node/scoring/report"
@@ -27,7 +26,6 @@ type evaluateOptions struct {
 	options api.Options
 	columns report.Columns
 	save    string
-	url     string // URL of the node that answered
 }
 
 func evaluateCommand(a *asker) *cobra.Command {
@@ -73,7 +71,6 @@ On its own training rows, a model is scored by its out-of-fold predictions.`,
 
 // request asks the node for the models' scores, and writes the report file if --save is given.
 func (e *evaluateOptions) request(ctx context.Context, c *api.Client, card api.Card) (reply api.Evaluation, err error) {
-	e.url = c.URL
 	if err := checkThreshold(e.options, card); err != nil {
 		return reply, err
 	}
@@ -145,11 +142,11 @@ func (e *evaluateOptions) show(reply api.Evaluation) {
 		}
 		fmt.Println()
 	}
-	showEvaluation(reply, e.columns, e.url)
+	showEvaluation(reply, e.columns)
 }
 
 // showEvaluation prints the leaderboard with its verdict and notes.
-func showEvaluation(e api.Evaluation, columns report.Columns, nodeURL string) {
+func showEvaluation(e api.Evaluation, columns report.Columns) {
 	board := report.New(e, columns)
 	if e.About != "" {
 		fmt.Printf("%s\n\n", clean(e.About))
@@ -158,7 +155,7 @@ func showEvaluation(e api.Evaluation, columns report.Columns, nodeURL string) {
 		printTable(os.Stdout, board.Cells())
 	}
 	i := slices.IndexFunc(board.Remarks, func(remark string) bool { return isOnUnasked(e, remark) })
-	if fix := remedyIn(e, nodeURL); i >= 0 && fix != "" {
+	if fix := remedyIn(e); i >= 0 && fix != "" {
 		thisHost.Terminal.Hint(board.Remarks[i], fix)
 		board.Remarks = slices.Delete(slices.Clone(board.Remarks), i, i+1)
 	}
@@ -178,13 +175,10 @@ func showEvaluation(e api.Evaluation, columns report.Columns, nodeURL string) {
 }
 
 // remedyIn returns the advice on how to score the members that have not seen this node's rows, or "".
-func remedyIn(e api.Evaluation, nodeURL string) string {
+func remedyIn(e api.Evaluation) string {
 	for _, a := range e.Advice {
-		switch a.Code {
-		case advice.SendRows.Code:
-			return advice.SendRows.Text + describe.NodeFlag(nodeURL)
-		case advice.AskToLend.Code:
-			return advice.AskToLend.Text
+		if a.Code == advice.SendRows.Code || a.Code == advice.AskToLend.Code {
+			return a.Text
 		}
 	}
 	return ""

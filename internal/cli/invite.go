@@ -23,7 +23,8 @@ func inviteCommand(a *asker) *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {
 			case rotate:
-				return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Credentials, error) { return c.RotatePassword(ctx) }, showRotated)
+				rotate := func(ctx context.Context, c *api.Client) (api.Credentials, error) { return c.RotatePassword(ctx) }
+				return ask(cmd, a, rotate, func(c api.Credentials) { showRotated(c, a.checked.URL) })
 			case metricsToken:
 				return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Credentials, error) { return c.Credentials(ctx) },
 					func(c api.Credentials) { fmt.Println(clean(c.MetricsToken)) })
@@ -104,7 +105,8 @@ func findNodeCommand() *cobra.Command {
 	}
 }
 
-func showRotated(c api.Credentials) {
+func showRotated(c api.Credentials, nodeURL string) {
 	fmt.Println(clean(c.Password))
-	say("The old password and its metrics token are no longer valid. To reopen the web UI: %s invite --page", programName())
+	const text = "The old password and its metrics token are no longer valid. To reopen the web UI: %s invite --page%s"
+	say(text, programName(), describe.NodeFlag(nodeURL))
 }

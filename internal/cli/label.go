@@ -127,7 +127,7 @@ func addLabels(cmd *cobra.Command, a *asker, add func(context.Context, *api.Clie
 		return l, err
 	}, func(l api.Labels) {
 		showSaved(l, url)
-		showWeightChanges(before, after)
+		showWeightChanges(before, after, url)
 		showNotes(nonVoters)
 	})
 }

@@ -40,7 +40,6 @@ type weightsReport struct {
 	about     api.Consensus // the ensemble prediction for that row
 	board     api.Evaluation
 	nonVoters []string // why members have no weight
-	nodeURL   string
 }
 
 func (r *weightsReport) request(ctx context.Context, c *api.Client) (api.Weights, error) {
@@ -48,7 +47,6 @@ func (r *weightsReport) request(ctx context.Context, c *api.Client) (api.Weights
 	if err != nil {
 		return w, err
 	}
-	r.nodeURL = c.URL
 	r.nonVoters = nonVoterNotes(ctx, c)
 	if len(r.args) > 0 {
 		row, err := readRow(r.args)
@@ -84,7 +82,7 @@ func (r *weightsReport) show(w api.Weights) {
 		fmt.Println("Your model is the only voter.")
 	}
 	if hasBoard {
-		showEvaluation(r.board, report.Columns{}, r.nodeURL)
+		showEvaluation(r.board, report.Columns{})
 	} else {
 		showWeights(w, r.about.Votes)
 	}
@@ -173,13 +171,14 @@ func labelledScore(m api.MemberWeight) string {
 
 // showWeightChanges prints what new labelled rows have shown: each member's score, its new errors, and how its weight
 // moved.
-func showWeightChanges(before, after api.Weights) {
+func showWeightChanges(before, after api.Weights, nodeURL string) {
 	if len(after.Members) < 2 {
 		show(after.NoteList()...)
 		return
 	}
 	if after.Worth.State == api.Measuring {
-		fmt.Printf("The members are still predicting these rows. To see the new weights: %s weights\n", programName())
+		const text = "The members are still predicting these rows. To see the new weights: %s weights%s\n"
+		fmt.Printf(text, programName(), describe.NodeFlag(nodeURL))
 		return
 	}
 	rows := [][]string{{"NAME", "LABELLED ROWS", "WEIGHT"}}

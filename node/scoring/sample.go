@@ -36,7 +36,7 @@ func (e *Evaluator) remedy(v *team.View) *advice.Advice {
 	case !e.canSend(v):
 		return &advice.AskToLend
 	case !e.Sending.IsOn, e.sampleErr != nil:
-		return &advice.SendRows
+		return new(advice.SendRows.On(v.Address))
 	}
 	return nil
 }

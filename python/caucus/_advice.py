@@ -22,6 +22,7 @@ FLAG = re.compile(rf'(?<![\w-])(?:{"|".join(PLAIN)}|--({WITH_VALUE})(?: ("[^"]*"
 TERMINAL_ONLY = re.compile(r" [^.?]*--upstream[^.]*--join\.")
 SERVE_WITH = re.compile(r'caucus serve YOUR\.csv --with (".*")')
 SET_LIST = re.compile(r"""caucus set --(trust|weights) ((?:"[^"]*"|'[^']*'|\\'|[^\s"'\\])+) --node localhost:\d+""")
+OWN_NODE = re.compile(r"(?<=caucus set --send-rows) --node localhost:\d+")
 CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 
 # The codes of notes that say that votes or weights are missing.
@@ -33,6 +34,7 @@ told: set[tuple[str, str]] = set()  # the URL of a node, and a note of it
 def in_python(text: str) -> str:
     """Write for_="me" in place of --for me. A text may come from a teammate, so it loses its escape codes."""
     text = TERMINAL_ONLY.sub("", CONTROL.sub("", text))
+    text = OWN_NODE.sub("", text)
     text = SERVE_WITH.sub(r"caucus.share(model, X, y, with_=\1)", text)
     if command := SET_LIST.search(text):  # apart, since a name in its list may look like a flag
         return FLAG.sub(_argument, text[: command.start()]) + _set_call(command) + in_python(text[command.end() :])

@@ -21,7 +21,7 @@ def test_caucus_set_becomes_a_call(flags: str, call: str) -> None:
 @pytest.mark.parametrize(
     ("flags", "call"),
     [
-        ("caucus set --send-rows", "node.set(send_rows=True)"),
+        ("caucus set --send-rows --node localhost:5001", "node.set(send_rows=True)"),
         ("caucus set --send-rows=false", "node.set(send_rows=False)"),
         ("--send-rows", "send_rows=True"),
         ("--send-rows=false", "send_rows=False"),

@@ -8,6 +8,7 @@ package labels
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -17,7 +18,6 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
-	"caucus/internal/advice"
 	"caucus/node/input"
 	"caucus/node/server"
 	"caucus/node/team"
@@ -117,8 +117,8 @@ func (s *Store) Rows() []Row {
 
 // Errors of Add and Undo. The store is unchanged after either.
 var (
-	ErrFull   = fmt.Errorf("this node has reached its limit of %d labelled rows. %w", maxStored, advice.DeleteLabels)
-	ErrNoUndo = fmt.Errorf("there is nothing to undo: only the last addition can be undone. %w", advice.DeleteLabels)
+	ErrFull   = fmt.Errorf("this node has reached its limit of %d labelled rows", maxStored)
+	ErrNoUndo = errors.New("there is nothing to undo: only the last addition can be undone")
 )
 
 // Add saves labelled rows, each in place of a stored one with its id. If they don't all fit, it saves a sample of the new

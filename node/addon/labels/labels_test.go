@@ -167,7 +167,7 @@ func TestFullStoreSamplesRowsAndAcceptsCorrections(t *testing.T) {
 	if err != nil || left != 10_000 || min(count["0"], count["1"], count["2"]) < 280 {
 		t.Errorf("it leaves out %d rows, and learns from %v: %v", left, count, err)
 	}
-	if err := add(l, rows(-2, -1)); err == nil || !strings.Contains(err.Error(), "caucus label --clear") {
+	if err := add(l, rows(-2, -1)); !errors.Is(err, labels.ErrFull) {
 		t.Errorf("a full node says %v", err)
 	}
 	known := l.Rows()[0]

@@ -82,7 +82,7 @@ func (s routes) whatLeaves(l api.Labels) string {
 func (s routes) changeLabels(change func() error) server.Handler {
 	return func(*gin.Context) (any, error) {
 		if err := change(); errors.Is(err, ErrNoUndo) || errors.Is(err, ErrHere) || errors.Is(err, ErrChanged) {
-			return nil, api.NewProblem(http.StatusConflict, err.Error(), advice.In(err)...)
+			return nil, s.problem(http.StatusConflict, err)
 		} else if err != nil {
 			return nil, api.NewProblem(http.StatusInsufficientStorage, err.Error())
 		}
@@ -91,6 +91,16 @@ func (s routes) changeLabels(change func() error) server.Handler {
 	}
 }
 
+// problem returns an error of the store as a reply, with the command that helps.
+func (s routes) problem(status int, err error) error {
+	if errors.Is(err, ErrFull) || errors.Is(err, ErrNoUndo) {
+		err = fmt.Errorf("%w. %w", err, advice.DeleteLabels.On(s.address()))
+	}
+	return api.NewProblem(status, err.Error(), advice.In(err)...)
+}
+
+func (s routes) address() string { return s.Team.CurrentView().Address }
+
 // checkHere returns an error if a request asks to keep its labelled rows on this machine (here=true), but the node was
 // started without --here. Members get the features of all rows that are added to such a node.
 func (s routes) checkHere(c *gin.Context, here bool) error {
@@ -98,7 +108,7 @@ func (s routes) checkHere(c *gin.Context, here bool) error {
 	if err := s.MergeOptions(&o, c.Request.URL.Query()); err != nil || o.Here == s.Here {
 		return err
 	}
-	return fmt.Errorf("labelled rows and images are sent to members, so these were not saved. %w", advice.PredictHere)
+	return fmt.Errorf("labelled rows and images are sent to members, so these were not saved. %w", advice.PredictHere.On(s.address()))
 }
 
 // addLabels stores labelled rows. Each gives its features, or the ID of a recent prediction ("round") made by this node.
@@ -185,7 +195,7 @@ func (s routes) saveLabels(known []string, rows []Packed, skipped int) (any, err
 	repeats := s.store.countRepeats(kept, s.Team.CurrentView().Schema.Card.Card)
 	noRoom, err := s.store.Add(kept)
 	if err != nil {
-		return nil, api.NewProblem(http.StatusInsufficientStorage, err.Error(), advice.In(err)...)
+		return nil, s.problem(http.StatusInsufficientStorage, err)
 	}
 	s.Team.Refresh() // rebuild the view at once, so that the next batch waits until members are scored on the new rows
 	reply := s.labelsNow()

@@ -86,7 +86,7 @@ func noInterval(s subject) note.List {
 	if s.View.Self.IsCrossValidating() && !s.View.Learned.IsPacked {
 		return note.List{note.NoInterval.With("pending", true)}
 	}
-	return note.List{note.NoInterval.With("least", weight.MinRows).WithFix(advice.LabelRows)}
+	return note.List{note.NoInterval.With("least", weight.MinRows).WithFix(advice.LabelRows.On(s.View.Address))}
 }
 
 // assumedProbability warns if no vote on a file rests on a probability or a known accuracy: see vote.FromLabel.
