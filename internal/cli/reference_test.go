@@ -158,12 +158,13 @@ A setting comes from the first of these that has it:
 4. The node's last start, which is saved in its state directory.
 5. The default, which is empty or false unless stated.
 
-"caucus set" prints a running node's settings with their sources.
+--drop is the exception: the columns of all these add up. "caucus set" prints a running node's settings with their sources.
 
 ## What is saved
 
 - Flags are saved, and so are changes by "caucus set" or the web UI. An empty flag, as in --tunnel=, clears a value.
-- The file and the environment are read again at each start, so deleting an entry ends it, even "here: true". Of the variables, only those for the name, table and model are saved.
+- The file is read again at each start, so deleting an entry ends it, even "here: true".
+- So is the environment, but the variables for the name, table and model are saved, and so is one that tightens a restriction. After "CAUCUS_HERE=true", "--here=false" lifts that, and "CAUCUS_HERE=false" does while it is set.
 - These flags apply to one start, though the team that you join or found stays: %s. A join that has not succeeded yet [stays pending](membership.md#pending-joins).
 - Changing --data resets %s.
 - "caucus.share" saves and restores only the restrictions, and the weighting that "set" or the web UI has changed. Its other arguments last for one call.
@@ -175,12 +176,11 @@ A setting comes from the first of these that has it:
 | Next, "caucus serve" with | Drops | Minimum group | Why |
 | --- | --- | --- | --- |
 | "b.csv" | name | 20 | Both are kept, even if b.csv has no such column |
-| "--drop +age" | name, age | 20 | "+" adds to the list |
-| "--drop age --groups 10" | age | 10 | What you state replaces the saved value. A note warns of the name |
-| "--groups 10 --join LINK" | name | 20 | Flags beside a link may be the inviter's, so they only tighten |
-| "b.csv", in a script | nothing | 20 | The one exception, with a warning |
+| "--drop age --groups 10" | name, age | 10 | --drop adds to the list, also as "+age". Other values replace the saved one |
+| "--drop= --drop age" | age | 20 | "--drop=" empties the list first |
+| "--drop= --groups 10 --join LINK" | name | 20 | Flags beside a link may be the inviter's, so they only tighten |
 
-That exception holds if a "PATCH /settings", or a "serve" without a terminal, replaces one table by another. Scripts, systemd and Docker usually have no terminal.
+"caucus set" and "caucus.share" add to the list too, and "share(drop=[])" empties it. "node.set(drop=...)" and "PATCH /settings" replace it.
 
 Rerunning an old command states its values again, and so undoes a later "caucus set". A note says if that relaxes a restriction. If it turns --lend back on, you get only the usual lending note. A plain "caucus serve" keeps everything.
 
@@ -189,13 +189,26 @@ A start saves what it tightens before it contacts anybody, so Ctrl-C or a crash 
 An invitation never replaces the column of your --person. Nor does its "--groups 0" replace your 20: that would send no centroids, but list categories of only 5 rows.
 If a new table lacks the column of --person, no centroids or categories leave until you name another column, or clear it.
 
+### Consents
+
+--lend, --answers, --send-rows and --hand-out are saved with the team and the task that they were given for, and nothing is shared unless both match. If one differs, the setting is turned off, with a note.
+
+| What happens | The setting |
+| --- | --- |
+| The node joins another team, by any link or token file, or leaves its own | Ends, even if the node had no teammate yet |
+| The table has another target, or none of its features, as after overwriting the file | Ends |
+| A removal replaces the team's token, or you rejoin the same team | Stays |
+| The start states it: as a flag, a variable, or in a --config file that the command names | Is given anew, for this task and for the team of this start's link |
+
+If --answers lapses, --lend ends, so the model never takes the place of its predictions. A lapsed --hand-out keeps its hidden test, and hides the same rows when you set it again.
+
 ### Changing a running node
 
 "caucus set", "node.set" and the web UI never publish an edit of a file that the node has read.
 
 | Change | Files |
 | --- | --- |
-| --here, --members-only, --groups, --name, "--lend=false", the weighting | The node keeps its model and table, even if the file is edited or gone |
+| --here, --members-only, --groups, --name, "--lend=false", "--send-rows=false", the weighting | The node keeps its model and table, even if the file is edited or gone |
 | Any other, and "--here=false" with --test | It reads its files again. If one has changed or moved, or is a pipe, it refuses, and asks for a restart |
 | An upload, or the newest table that a teammate hands out | It reads that new data |
 

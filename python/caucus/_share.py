@@ -108,7 +108,8 @@ def share(
         but they can often infer it by asking your model. The `id` and `person` columns are blank. It needs `y` and
         out-of-fold predictions, and `here` overrides it.
     **settings
-        `drop` is a list of private columns; a name that is no feature gives a warning.
+        `drop` is a list of private columns; a name that is no feature gives a warning. It adds to the saved list,
+        which `drop=[]` empties unless you pass `join`.
         `groups` is the minimum number of rows per centroid, by default 5.
         Other flags of `caucus serve` work too, as in `public_url="https://..."`. Python keywords end in an underscore:
         `for_` is "me" or "anyone", as in `Classifier`; `as_` is "labels" (classification) or "number" (regression).

@@ -45,10 +45,13 @@ def test_only_restrictions_outlast_a_call(share: Share, capsys: Output) -> None:
     assert has(share(TREE, X, y, name="a"), members_only=False, groups=5, drop=[])
 
 
-def test_a_shorter_drop_list_gets_a_warning(share: Share) -> None:
-    share(LINEAR, X, y, name="a", drop=["b", "c"])
+def test_share_adds_to_the_drop_list_and_set_replaces_it(share: Share) -> None:
+    share(LINEAR, X, y, name="a", drop=["c"])
+    node = share(LINEAR, X, y, name="a", drop=["b"])
+    assert has(node, drop=["c", "b"])
     with pytest.warns(UserWarning, match="c is no longer dropped"):
-        share(LINEAR, X, y, name="a", drop=["b"])
+        node.set(drop=["b"])
+    assert has(share(LINEAR, X, y, name="a", drop=[]), drop=[])
 
 
 @pytest.mark.parametrize("rename", [{}, {"name": "dee"}])
