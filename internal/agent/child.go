@@ -303,7 +303,7 @@ func consecutiveFolds(ctx context.Context, t *dataset.Dataset) (folds [][]int) {
 func (n *notebook) startNotes(team api.Members) (notes []string) {
 	switch {
 	case team.JoinProblem == "":
-		all := append(describe.MemberNotes(team), describe.FindingNotes(team.Differences)...)
+		all := append(describe.MemberNotes(team), describe.FindingNotes(team.Differences, n.node.URL())...)
 		notes = slices.DeleteFunc(all, func(one note.Note) bool { return one.Severity == note.IsHint }).Texts()
 	case n.node.HasNotJoined():
 		notes = []string{"NOT joined: " + team.JoinProblem}

@@ -37,7 +37,8 @@ func (s *screen) showNotes(ctx context.Context) {
 	}
 	team = withoutMembers(team, adopting)
 	var hints note.List
-	for _, n := range append(describe.MemberNotes(team), describe.FindingNotes(slices.DeleteFunc(team.Differences, s.wasPrinted))...) {
+	findings := describe.FindingNotes(slices.DeleteFunc(team.Differences, s.wasPrinted), s.URL())
+	for _, n := range append(describe.MemberNotes(team), findings...) {
 		if n.Severity == note.IsHint {
 			hints = append(hints, n)
 		} else {

@@ -24,10 +24,10 @@ func membersCommand(a *asker) *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return ask(cmd, a, getMembers, func(team api.Members) {
 				printTable(os.Stdout, memberTable(team))
-				say("%s", scoreLegend(team.Members))
+				say("%s", scoreLegend(team.Members, a.checked.URL))
 				showAbsent(team)
 				showAdmin(team)
-				showMemberNotes(team)
+				showMemberNotes(team, a.checked.URL)
 			})
 		},
 	}
@@ -35,9 +35,9 @@ func membersCommand(a *asker) *cobra.Command {
 
 func getMembers(ctx context.Context, c *api.Client) (api.Members, error) { return c.Members(ctx) }
 
-func showMembers(team api.Members) {
+func showMembers(team api.Members, nodeURL string) {
 	printTable(os.Stdout, memberTable(team))
-	showMemberNotes(team)
+	showMemberNotes(team, nodeURL)
 }
 
 // memberTable returns the header and a row for each member. It has no column that would be empty.
@@ -95,7 +95,7 @@ func memberState(m api.Member) string {
 }
 
 // scoreLegend says where the scores in memberTable come from, and how to get a missing one.
-func scoreLegend(members []api.Member) string {
+func scoreLegend(members []api.Member, nodeURL string) string {
 	var sentences []string
 	if slices.ContainsFunc(members, api.Member.ReportsScore) {
 		sentences = append(sentences, "Members report their scores on their own held-out rows.")
@@ -105,7 +105,8 @@ func scoreLegend(members []api.Member) string {
 	}
 	isUnscored := func(m api.Member) bool { return m.State == api.Online && !m.ReportsScore() && m.Labelled == nil }
 	if slices.ContainsFunc(members, isUnscored) {
-		sentences = append(sentences, fmt.Sprintf(`For other scores, run "%s evaluate", or "%[1]s label FILE.csv".`, programName()))
+		const text = `For other scores, run "%s evaluate%s", or "%[1]s label FILE.csv%[2]s".`
+		sentences = append(sentences, fmt.Sprintf(text, programName(), describe.NodeFlag(nodeURL)))
 	}
 	return strings.Join(sentences, " ")
 }
@@ -139,7 +140,7 @@ func showAdmin(team api.Members) {
 	}
 }
 
-func showMemberNotes(team api.Members) {
+func showMemberNotes(team api.Members, nodeURL string) {
 	for _, m := range team.Members { // below the table, which a long reason would widen
 		if m.Down && !m.FromFile && m.Reason != "" {
 			fmt.Println(clean(m.Name + " is down: " + m.Reason))
@@ -148,7 +149,7 @@ func showMemberNotes(team api.Members) {
 	for _, m := range team.IncompatibleMembers() {
 		fmt.Println(clean(m.Reason + "."))
 	}
-	show(append(describe.MemberNotes(team), describe.FindingNotes(team.Differences)...)...)
+	show(append(describe.MemberNotes(team), describe.FindingNotes(team.Differences, nodeURL)...)...)
 	show(team.NoteList()...)
 	showTunnelProblem(team)
 	if team.JoinProblem != "" {

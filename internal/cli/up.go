@@ -92,7 +92,7 @@ func showExample(ctx context.Context, n *node.Node, nodes int) error {
 	for i := range team.Members {
 		team.Members[i].Range = nil // with confidence intervals, the table is wider than 80 columns
 	}
-	showMembers(team)
+	showMembers(team, n.URL())
 	showLine("For example:", command)
 	fmt.Printf("  %s (%s)\n", clean(answerOf(reply)), clean(reply.Summary))
 	if programName() == terminal.GoRun {

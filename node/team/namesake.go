@@ -1,6 +1,10 @@
 package team
 
-import "slices"
+import (
+	"slices"
+
+	"caucus/internal/advice"
+)
 
 // findNamesakes returns the offline members whose lent copy votes beside a newer member of the same name. That happens when
 // somebody loses the state directory and joins again. A name does not prove a person, so such a copy keeps its vote.
@@ -19,7 +23,8 @@ func findNamesakes(members []*Member) (older []*Member) {
 	return older
 }
 
-// NamesakeNote says what to do about a member with HasNamesake.
-func (m *Member) NamesakeNote() string {
-	return "its lent model votes, and a newer member has the same name. If both are one person, run: caucus remove " + m.ID.Short()
+// NamesakeNote says what to do about a member with HasNamesake. address is View.Address.
+func (m *Member) NamesakeNote(address string) string {
+	remove := advice.Advice{Text: "If both are one person, run: caucus remove " + m.ID.Short()}
+	return "its lent model votes, and a newer member has the same name. " + remove.On(address).Text
 }

@@ -136,7 +136,7 @@ func Build(f Facts) *View {
 	}
 	for _, m := range namesakes {
 		m.HasNamesake = true
-		v.warn(m.Name + ": " + m.NamesakeNote())
+		v.warn(m.Name + ": " + m.NamesakeNote(v.Address))
 	}
 	v.warn(v.noGainNotes()...)
 	v.Similarity = sync.OnceValue(func() *similarity.Index { return SimilarityIndex(v.Voters, (*Member).CanVote) })

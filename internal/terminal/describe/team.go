@@ -121,14 +121,14 @@ func whoUpdates(self, m api.Member) string {
 
 // FindingNotes returns notes on up to five differences between the members' tables. It skips members that predict something
 // else, since MemberNotes lists those.
-func FindingNotes(differences []api.Difference) (notes note.List) {
+func FindingNotes(differences []api.Difference, nodeURL string) (notes note.List) {
 	for _, d := range differences {
 		if d.Kind != api.InTask && len(notes) < 5 {
 			notes = append(notes, note.Warning("%s", d.Text))
 		}
 	}
 	if len(differences) > 0 {
-		compare := advice.Advice{Text: "To compare them, run: " + terminal.Program() + " compare"}
+		compare := advice.Advice{Text: "To compare them, run: " + terminal.Program() + " compare" + NodeFlag(nodeURL)}
 		notes = append(notes, note.Hint("the members' tables differ").WithFix(compare))
 	}
 	return notes

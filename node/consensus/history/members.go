@@ -61,7 +61,7 @@ func (r *Recent) Members(view *team.View) []api.Member {
 func notesOn(view *team.View, m *team.Member) note.List {
 	notes := wording.OnMember(view, m)
 	if m.HasNamesake {
-		notes = append(notes, note.Warning("%s", m.NamesakeNote()))
+		notes = append(notes, note.Warning("%s", m.NamesakeNote(view.Address)))
 	}
 	if own, ok := view.Self.Model.(ml.External); ok && m == view.Self { // an external model adds its own status notes
 		notes = append(notes, note.Warnings(own.Notes()...)...)
