@@ -228,6 +228,17 @@ func TestLapsedHandOutKeepsItsRowsHidden(t *testing.T) {
 	}
 }
 
+func TestHandOutLastsWhenALoneNodeBecomesAdministrator(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		teacher := newPerson(t, "teacher")
+		before := teacher.serve(teacher.write("t.csv", patients(13579)), "--model=tree", "--hand-out").handsOut()
+		teacher.want(200, `"hand-out":true`, "PATCH /settings?confirm=true", `{"admin":true}`)
+		if teacher.serve().handsOut() != before {
+			t.Error("other rows are handed out now")
+		}
+	})
+}
+
 func TestFailedJoinGivesTheOldTeamNoNewTable(t *testing.T) {
 	const nobody = "localhost:5999"
 	for name, c := range map[string]struct{ file, link string }{

@@ -62,6 +62,8 @@ func (r Record) Rescoped(before *Last, c Change, now Settings) Record {
 		switch {
 		case given.Has(k), isNewInFile, k == Answers && beginsToLend:
 			scope = pending
+		case now.Admin: // only a node without teammates can found a team, so that is its own with a new link
+			scope = Scope{Links: pending.Links, Task: scope.Task}
 		case scope.IsPending() && followsLinks && scope.Links != pending.Links:
 			scope.Links = ""
 		case scope.Task.Target == "":
