@@ -74,6 +74,6 @@ func (s *sampler) finish() {
 	for _, c := range t.Columns {
 		c.Rescan()
 	}
-	const text = "A random sample of %d of the file's %d rows is used, since a table is limited to %d million cells and %d MB of text."
+	const text = "A random sample of %d of the file's %d rows is used. A table is limited to %d million cells and %d MB of text."
 	t.note(text, t.Rows, s.seen, s.capacity.cells/1_000_000, s.capacity.bytes>>20)
 }
