@@ -35,7 +35,7 @@ class Recorder:
     def __init__(self, share: Share, name: str, join: str | None = None) -> None:
         self.tables: list[Any] = []
         _, X, y = site(2)
-        self.node = share(self.predict, X, y, name=name, join=join)
+        self.node = share(self.predict, X, y, name=name, join=join, person="none")  # else its node blanks the ids
 
     def predict(self, rows: Any) -> Any:
         self.tables.append(rows.copy())
