@@ -18,8 +18,8 @@ import (
 	"caucus/tests/simulation"
 )
 
-// patients returns a header and 120 rows, each with its own dose. The decimals of all doses are mark.
-func patients(mark int) []string {
+// dosed returns a header and 120 patients, each with its own dose. The decimals of all doses are mark.
+func dosed(mark int) []string {
 	lines, random := []string{"dose,age,ill"}, rand.New(rand.NewPCG(uint64(mark), 1))
 	for _, i := range random.Perm(120) {
 		age := 20 + random.IntN(60)
@@ -28,7 +28,7 @@ func patients(mark int) []string {
 	return lines
 }
 
-// withTarget returns patients under another target.
+// withTarget returns the rows of dosed under another target.
 func withTarget(target string, lines []string) []string {
 	return append([]string{"dose,age," + target}, lines[1:]...)
 }
@@ -49,11 +49,11 @@ func newWitness(t *simulation.T, name string, args ...string) *witness {
 		fmt.Fprintf(reply, `{"prediction":"%t"}`, r.FormValue("age") > "50")
 	}))
 	request := "curl '" + app + "/predict?dose={{dose}}&age={{age}}'"
-	w.serve(append(args, w.write("own.csv", patients(55555)), "--upstream", request)...)
+	w.serve(append(args, w.write("own.csv", dosed(55555)), "--upstream", request)...)
 	return w
 }
 
-// got returns how many of patients(mark) have arrived after two more minutes, and how many lent models.
+// got returns how many of dosed(mark) have arrived after two more minutes, and how many lent models.
 func (w *witness) got(mark int) (rows, models int) {
 	time.Sleep(2 * time.Minute)
 	w.mu.Lock()
@@ -80,7 +80,7 @@ func (w *witness) wantGot(mark, rows, models int) {
 // sharer returns a person who is in the team of bo.
 func sharer(t *simulation.T, args ...string) (ana *person, bo *witness) {
 	ana, bo = newPerson(t, "ana"), newWitness(t, "bo")
-	ana.serve(append(args, ana.write("t.csv", patients(13579)), "--model=tree", "--join", bo.link().String())...)
+	ana.serve(append(args, ana.write("t.csv", dosed(13579)), "--model=tree", "--join", bo.link().String())...)
 	return ana, bo
 }
 
@@ -180,8 +180,8 @@ func TestConsentBesideALinkIsForThatTeam(t *testing.T) {
 func TestConsentsEndWithAnOverwrittenTable(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana := newPerson(t, "ana")
-		ana.serve(ana.write("t.csv", withTarget("rich", patients(13579))), "--model=tree", "--lend", "--send-rows")
-		ana.write("t.csv", patients(24681))
+		ana.serve(ana.write("t.csv", withTarget("rich", dosed(13579))), "--model=tree", "--lend", "--send-rows")
+		ana.write("t.csv", dosed(24681))
 		ana.serve().shows(`the setting "lend" was for another target or table`)
 		bo := newWitness(t, "bo", "--join", ana.link().String())
 		ana.serve()
@@ -194,7 +194,7 @@ func TestConsentsEndWithAnOverwrittenTable(t *testing.T) {
 func TestLapsedAnswersEndLending(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, cy := newPerson(t, "ana"), newWitness(t, "cy")
-		ana.serve(ana.write("t.csv", patients(13579)), "--model=tree", "--lend", "--answers", ana.write("asked.csv", patients(35791)))
+		ana.serve(ana.write("t.csv", dosed(13579)), "--model=tree", "--lend", "--answers", ana.write("asked.csv", dosed(35791)))
 		ana.serve("--lend", "--join", cy.link().String()).shows("your lent predictions were for another team")
 		cy.wantGot(35791, 0, 0)
 		ana.serve("--lend").shows("teammates get a copy of your predictions")
@@ -206,13 +206,13 @@ func TestLapsedHandOutKeepsItsRowsHidden(t *testing.T) {
 		"another team": func(teacher, cy *person) { teacher.serve("--join", cy.link().String()) },
 		"leaving":      func(teacher, _ *person) { teacher.want(200, "", "POST /leave", "{}") },
 		"another target": func(teacher, _ *person) {
-			teacher.write("t.csv", withTarget("rich", patients(13579)))
+			teacher.write("t.csv", withTarget("rich", dosed(13579)))
 			teacher.serve()
 		},
 	} {
 		simulation.RunCase(t, name, func(t *simulation.T) {
 			teacher, cy := newPerson(t, "teacher"), newPerson(t, "cy").serve()
-			teacher.serve(teacher.write("t.csv", patients(13579)), "--model=tree", "--hand-out")
+			teacher.serve(teacher.write("t.csv", dosed(13579)), "--model=tree", "--hand-out")
 			before := teacher.handsOut()
 			lapse(teacher, cy)
 			teacher.shows(`the setting "hand-out" was for another`)
@@ -220,7 +220,7 @@ func TestLapsedHandOutKeepsItsRowsHidden(t *testing.T) {
 			if table, err := hiddentest.FetchHandOut(t.Context(), cy.Browser.Machine, teacher.link()); err == nil && len(table.CSV) > 0 {
 				t.Errorf("the link still gives %d rows", table.Rows)
 			}
-			teacher.write("t.csv", patients(13579))
+			teacher.write("t.csv", dosed(13579))
 			if teacher.serve("--hand-out").handsOut() != before {
 				t.Error("other rows are handed out now")
 			}
@@ -231,7 +231,7 @@ func TestLapsedHandOutKeepsItsRowsHidden(t *testing.T) {
 func TestHandOutLastsWhenALoneNodeBecomesAdministrator(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher := newPerson(t, "teacher")
-		before := teacher.serve(teacher.write("t.csv", patients(13579)), "--model=tree", "--hand-out").handsOut()
+		before := teacher.serve(teacher.write("t.csv", dosed(13579)), "--model=tree", "--hand-out").handsOut()
 		teacher.want(200, `"hand-out":true`, "PATCH /settings?confirm=true", `{"admin":true}`)
 		if teacher.serve().handsOut() != before {
 			t.Error("other rows are handed out now")
@@ -249,7 +249,7 @@ func TestFailedJoinGivesTheOldTeamNoNewTable(t *testing.T) {
 		simulation.RunCase(t, name, func(t *simulation.T) {
 			ana, bo := sharer(t)
 			time.Sleep(time.Minute)
-			ana.serve(ana.write(c.file, withTarget("rich", patients(24681))), "--join", c.link)
+			ana.serve(ana.write(c.file, withTarget("rich", dosed(24681))), "--join", c.link)
 			for range 2 {
 				if target := bo.cardOf(ana).Target; target != "ill" {
 					t.Fatalf("bo has a card for %q", target)
@@ -272,8 +272,8 @@ func TestAFlagInATerminalMeansTheNewestNode(t *testing.T) {
 			h.Terminal.Interactive = true
 		}
 		common := []string{"--model=tree", "--join", bo.link().String()}
-		ana.start(append(common, ana.write("clinic.csv", patients(13579)))...)
-		ana.start(append(common, ana.write("course.csv", patients(24681)), "--name=course")...)
+		ana.start(append(common, ana.write("clinic.csv", dosed(13579)))...)
+		ana.start(append(common, ana.write("course.csv", dosed(24681)), "--name=course")...)
 		ana.start("--send-rows")
 		bo.wantGot(13579, 0, 0)
 		bo.wantGot(24681, 120, 0)
@@ -283,7 +283,7 @@ func TestAFlagInATerminalMeansTheNewestNode(t *testing.T) {
 func TestSendRowsRefusesATableThatHasLostRows(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, bo := sharer(t)
-		ana.write("t.csv", patients(13579)[:101])
+		ana.write("t.csv", dosed(13579)[:101])
 		ana.want(400, asksForRestart, "PATCH /settings?confirm=true", `{"send-rows":true}`)
 		bo.wantGot(13579, 0, 0)
 		ana.serve("--send-rows")
