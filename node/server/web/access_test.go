@@ -126,7 +126,7 @@ func TestTheDemoIsShortAndAccessible(t *testing.T) {
 	p.ready()
 	p.expectShortTabs("demo", allTabs...)
 
-	p.choose("#file", "petal_length,petal_width\n1.4,0.2\n4.9,1.65\n")
+	p.choose("#file", "sepal_length,sepal_width,petal_length,petal_width\n,,1.4,0.2\n,,4.9,1.65\n")
 	p.see("#scored .headline", "2 rows")
 	p.choose("#test", "petal_length,petal_width,species\n"+strings.Repeat("1.45,0.21,setosa\n4.41,1.32,versicolor\n4.42,1.33,virginica\n", 20))
 	p.see("#tested .matrix", "setosa")
