@@ -160,3 +160,14 @@ func TestGuestIsToldNothingOfATeammatesColumn(t *testing.T) {
 		})
 	}
 }
+
+func TestGuestIsNotToldATeammatesOtherTarget(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		table := withColumn("serology", "positive", "negative")
+		ana := start(t, lab(t, "ana", patients(1, 60)), start(t, learning(t, "bo", table, "serology")))
+		const request = "GET /consensus?weight=70&quorum=2"
+		eventually(t, "it predicts serology", func() any { return ana.asOwner(request) })
+		has(t, ana.stranger(request), "bo (excluded")
+		lacks(t, ana.stranger(request), "serology")
+	})
+}

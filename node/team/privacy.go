@@ -76,6 +76,11 @@ func (v *View) LocalVoter(m *Member) (_ *Member, whyNot string) {
 // IsOnCard reports whether this node's model card has a column. Clients without the password are told of no other.
 func (v *View) IsOnCard(column string) bool { return v.Schema.Names.Find(column) >= 0 }
 
+// HasOtherTarget reports whether m predicts a column that this node does not, which Member.OtherTask then names.
+func (v *View) HasOtherTarget(m *Member) bool {
+	return m.Target != "" && v.Self.Target != "" && ml.ColumnKey(m.Target) != ml.ColumnKey(v.Self.Target)
+}
+
 // HideReasons replaces m's reasons for abstaining, for a client without the password, if they could be about a column that
 // is not on this node's card. A reason is free text from another node, which cannot know what this node hides.
 func (v *View) HideReasons(m *Member, ballots []vote.Ballot) {

@@ -131,7 +131,11 @@ func Absent(r *consensus.Round) string {
 		absent = append(absent, invited)
 	}
 	for _, m := range r.View.Known() {
-		if m.OtherTask != "" {
+		switch {
+		case m.OtherTask == "":
+		case !r.Options.IsOwner && r.View.HasOtherTarget(m):
+			absent = append(absent, m.Name+" (excluded: it has another target)")
+		default:
 			absent = append(absent, fmt.Sprintf("%s (excluded: %s)", m.Name, m.OtherTask))
 		}
 	}
