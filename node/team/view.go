@@ -128,7 +128,7 @@ func Build(f Facts) *View {
 		m.Factors = f.Learned.Factors(m, m.Mismatch, v.Members)
 		if m.OtherTask != "" {
 			if m.LentInUse != nil && m.LentInUse.Mailed {
-				v.warn("the exported model of " + m.Name + " does not vote: " + m.OtherTask)
+				v.Notes = append(v.Notes, v.unfitExportNote(m))
 			}
 			continue
 		}
@@ -154,6 +154,15 @@ func Build(f Facts) *View {
 	v.usual = v.usualNumbers()
 	v.addPublicView(f)
 	return v
+}
+
+// unfitExportNote says why a member's exported model does not vote. Only the owner is told of another target.
+func (v *View) unfitExportNote(m *Member) note.Note {
+	n := note.Warning("the exported model of %s does not vote: %s", m.Name, m.OtherTask)
+	if v.HasOtherTarget(m) {
+		return n
+	}
+	return n.Public()
 }
 
 // warn adds warnings that anyone may read who can see this view.
