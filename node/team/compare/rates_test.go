@@ -171,7 +171,7 @@ func (s *study) recode(own, other rows) {
 }
 
 func (s *study) rescale(what string, own, other rows, column int) {
-	for _, factor := range []float64{2.54, 12, 100, 1000} {
+	for _, factor := range []float64{12, 100} {
 		scaled := changed(other, column, func(cell string) string {
 			x, _ := strconv.ParseFloat(cell, 64)
 			return strconv.FormatFloat(factor*x, 'f', 4, 64)

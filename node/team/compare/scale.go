@@ -29,7 +29,7 @@ func otherTargetScale(own, f *File) string {
 		isSure = rangesOverlap(own, f)
 	case hint == unitHint || times >= sureUnitFactor:
 		isHuge := hint == unitHint || times >= hugeUnitFactor
-		isSure = areBothEndsScaled(a, b) && (isHuge || rangesOverlap(own, f))
+		isSure = areBothEndsScaled(a, b) && (isHuge || areDisjoint(a, b) && rangesOverlap(own, f))
 		hint = unitHint
 	}
 	if !isSure {

@@ -33,7 +33,7 @@ const (
 	minSizeReliability      = 0.3
 	maxNoiseReliability     = 0.2
 
-	maxChanceAgreement = 0.6 // share of equal bits, 3.2 standard deviations above a half
+	maxChanceAgreement = 0.575 // share of equal bits, 2.4 standard deviations above a half
 )
 
 // NewSignature returns the signature of a table, or the zero value unless the model has many columns without names.

@@ -109,13 +109,16 @@ func otherFeatureUnit(files []*File, f *File) string {
 	for j := range own.Columns {
 		a, b := &own.Columns[j], f.column(own.Columns[j].Name, own)
 		times := unitFactor(a, b)
-		isSureIfAlike := times >= sureUnitFactor && hasSameClasses(own, f) && hasSimilarRows(own, f)
+		isSureIfAlike := times >= sureUnitFactor && areDisjoint(a, b) && hasSameClasses(own, f) && hasSimilarRows(own, f)
 		if (times >= hugeUnitFactor || isSureIfAlike) && areBothEndsScaled(a, b) && !liesBetween(files, a, b) {
 			return fmt.Sprintf(scaleConflict, a.Name, values(b), values(a), unitHint)
 		}
 	}
 	return ""
 }
+
+// areDisjoint reports whether two ranges have no value in common. Sizes of towns or firms overlap even if they differ tenfold.
+func areDisjoint(a, b *ml.Column) bool { return a.Max < b.Min || b.Max < a.Min }
 
 // areBothEndsScaled reports whether the ends of two ranges differ as their medians do, within a square root. In a skewed
 // column, or one with two modes, the medians alone can be far apart.
