@@ -32,7 +32,7 @@ func TestPercentAndFractionVotesUseQueriedNodesUnit(t *testing.T) {
 		{"fractions", upTo(30, true), upTo(0.4, false), "20 4 50%"},
 		{"percentages", upTo(0.4, false), upTo(30, true), "0.15 0.03 0.5"},
 		{"percentages without a sign", upTo(30, true), upTo(40, false), "20 4 50"},
-		{"small ones without a sign", upTo(900, true), upTo(60, false), "30 6 50, excluded"},
+		{"small ones without a sign", upTo(900, true), upTo(60, false), "30 6 50"},
 		{"small ones with a sign", upTo(30, true), upTo(0.4, true), "0.2 0.04 0.5"},
 		{"tiny ones", upTo(0.8, true), upTo(0.4, false), "0.2 0.04 0.5"},
 		{"no percentages", upTo(30, false), upTo(0.4, false), "0.2 0.04 0.5, excluded"},
