@@ -258,6 +258,12 @@ func (c Card) Trimmed(minRows int) Card {
 	return c
 }
 
+// HasExactRanges reports whether a feature's range is not trimmed, as on a card that an earlier release has stored.
+func (c Card) HasExactRanges() bool {
+	isExact := func(column Column) bool { return column.Min < column.Max && column.Support == 0 && !column.Picture }
+	return c.Rows > 0 && slices.ContainsFunc(c.Columns, isExact)
+}
+
 // WithExtremesOf returns c with the extremes of the features of the same name, and of the target, on the card of its table.
 func (c Card) WithExtremesOf(other Card) Card {
 	c.Columns = slices.Clone(c.Columns)

@@ -69,8 +69,9 @@ var rules = map[string]map[string]rule{
 	},
 	"ml.Column": { // a range has two digits, so its ends have more if they are far from 0, as dates are
 		"Name": name, "Date": name, "Cycles": name, "Values": common, "Unknown": common, "Hidden": ofAll, "Tells": ofAll,
-		"Min": digits(3), "Max": digits(3), "Typical": digits(3), "Uses": never, "Filled": never,
+		"Min": digits(3), "Max": digits(3), "Typical": digits(3), "Uses": never, "Filled": never, "GapCost": ofAll,
 	},
+	"ml.Trimming":          {"Support": setting, "LowerTail": digits(1), "UpperTail": digits(1)},
 	"table.Form":           {"Unit": name, "Date": name, "Notation": name},
 	"ml.NumberCard":        {"Error": digits(2), "Most": digits(2), "Min": digits(3), "Max": digits(3), "Typical": digits(3)},
 	"ml.Spread":            {"Base": digits(6), "Slope": digits(2), "Least": digits(2)}, // Base is made of three rounded numbers

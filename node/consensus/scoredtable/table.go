@@ -198,7 +198,7 @@ func (w *answerWriter) write(r *consensus.Round, row int, t consensus.Result, ra
 // confidenceCell formats the winning label's share or, in regression, the margin of error.
 func (w *answerWriter) confidenceCell(t consensus.Result) string {
 	switch {
-	case t.Counted == 0 || w.Number && t.Margin == 0:
+	case t.Counted == 0, w.Number && t.Margin == 0, t.Gaps != nil:
 		return ""
 	case w.Number:
 		return w.localize(ml.Round(t.Margin, t.Margin))
