@@ -16,16 +16,16 @@ import (
 
 // salaries has 300 ordinary rows, of ages from 20 to 69 and salaries from 30,000 to 90,000. Each is another person's.
 func salaries() string {
-	return madeUp("patient_id,age,salary", 300, func(i int, r *rand.Rand) string {
+	return madeUp("patient_id,age,height,salary", 300, func(i int, r *rand.Rand) string {
 		age := 20 + r.IntN(50)
-		return fmt.Sprintf("P%d,%d,%d", i, age, 10_000+1000*age+r.IntN(10_000))
+		return fmt.Sprintf("P%d,%d,%.2f,%d", i, age, 150+40*r.Float64(), 10_000+1000*age+r.IntN(10_000))
 	})
 }
 
 func TestPublishedRangesRestOnEnoughIndividuals(t *testing.T) {
 	outliers := func(n int, id string, step int) (rows string) {
 		for i := range n {
-			rows += fmt.Sprintf("%s,%d,%d\n", strings.ReplaceAll(id, "#", fmt.Sprint(i)), 103+i*step, 1_234_567+i*step)
+			rows += fmt.Sprintf("%s,%d,170,%d\n", strings.ReplaceAll(id, "#", fmt.Sprint(i)), 103+i*step, 1_234_567+i*step)
 		}
 		return rows
 	}
@@ -59,11 +59,11 @@ func TestPublishedRangesRestOnEnoughIndividuals(t *testing.T) {
 
 func TestNoCutOffDependsOnAnExtreme(t *testing.T) {
 	answers := func(extreme int) (text string) {
-		table := read(t, salaries()+fmt.Sprintf("Q,%d,%d000\n", extreme, extreme), dataset.Options{Label: "salary"})
+		table := read(t, salaries()+fmt.Sprintf("Q,%d,170,%d000\n", extreme, extreme), dataset.Options{Label: "salary"})
 		m := fitted(t, table, "linear")
 		last := 0.0
 		for age := 0.0; age < 1000; age++ {
-			p := ask(t, m, ml.Row{ml.Number(age)})[0]
+			p := ask(t, m, ml.Row{ml.Number(age), ml.Number(170)})[0]
 			text += fmt.Sprintln(p.Abstain, p.Number == last)
 			last = p.Number
 		}

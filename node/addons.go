@@ -102,7 +102,10 @@ func (c Config) labelsConfig() labels.Config {
 }
 
 func (c Config) lendConfig(heldOut *heldout.Votes) lend.Config {
-	return lend.Config{File: c.LentFile, MaySend: c.HiddenTest.Gate.Wait, HeldOut: heldOut, Mailed: c.Mailed, Policy: c.Policy}
+	return lend.Config{
+		File: c.LentFile, Refusal: c.NotLent, MaySend: c.HiddenTest.Gate.Wait,
+		HeldOut: heldOut, Mailed: c.Mailed, Policy: c.Policy,
+	}
 }
 
 func (c Config) scoringConfig(heldOut *heldout.Votes, labelled *labels.Store, test *hiddentest.Contest) scoring.Config {

@@ -25,8 +25,8 @@ func TestLinearClampsInputsAndPredictionsToTrainingRange(t *testing.T) {
 			t.Errorf("%v and %v: got %.2f, want %v", c.a, c.b, got, c.want)
 		}
 	}
-	far := m.Predict([][]float64{{50, 1}, {5000, 1}, {50, 50}, {5000, 5000}}, nil)
-	if far[0][0] != far[1][0] || far[0][0] < 23 || far[0][0] > 40 { // a was at most 10
+	far := m.Predict([][]float64{{-50, 5}, {-5000, 5}, {50, 50}, {5000, 5000}}, nil)
+	if far[0][0] != far[1][0] || far[0][0] < 10 || far[0][0] > 15.1 { // a was at least 0
 		t.Errorf("a feature is not clipped near its range: %v", far[:2])
 	}
 	if far[2][0] != far[3][0] || far[2][0] < 30 || far[2][0] > 45 { // no target was above 30

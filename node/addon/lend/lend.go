@@ -40,6 +40,7 @@ type Policy interface {
 
 // Config says what a node lends, and which files it was given.
 type Config struct {
+	Refusal error                             // why File is nil, if the owner has asked for it
 	File    []byte                            // this node's model file or answers; nil if it lends nothing
 	MaySend func(cancel <-chan struct{}) bool // must approve each transfer of File, and may block
 	HeldOut *heldout.Votes                    // this node's table and out-of-fold predictions; may be nil

@@ -103,6 +103,9 @@ func (e *exchange) settleWith(ctx context.Context, id identity.ID) (hasCopy, isS
 
 func (e *exchange) export(c *gin.Context) (any, error) {
 	name := cmp.Or(c.Query("name"), e.team.Folder.Name())
+	if e.own.Refusal != nil {
+		return nil, api.NewProblem(http.StatusConflict, e.own.Refusal.Error())
+	}
 	if e.own.File == nil || !e.own.MaySend(c.Request.Context().Done()) {
 		return nil, api.NewProblem(http.StatusConflict, "this node lends nothing, so there is nothing to export. Turn on lending (--lend)")
 	}
