@@ -75,6 +75,7 @@ func (s *scenario) calm(*person, []string) {
 
 	teams := map[*person]api.Members{}
 	for _, p := range s.running() {
+		s.followConsents(p)
 		teams[p], _ = s.members(p)
 	}
 	s.checkMembers(teams)

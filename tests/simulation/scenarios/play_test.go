@@ -72,21 +72,22 @@ type person struct {
 
 	mayHaveLostWrites bool // isFull or mayCrash was set at some time
 
-	link        string   // the join link that the node showed last
-	isJoining   bool     // the node keeps trying a link, so its team may change at any time
-	settings    settings // the last confirmed settings; nil before the first start
-	unsure      settings // were asked for, and the process was killed or could not write them down
-	pending     settings // were asked for with a link or since, and end if another link cancels that join
-	read        []row    // training and test rows, as they were at the last start
-	isEdited    bool     // a file has changed since then
-	hasNewMail  bool     // the file of --with was overwritten, and a restart will read it
-	labelled    []int    // how many labelled rows it has; several counts if it was killed while they changed
-	undone      []int    // the value of labelled before the last rows were added
-	mostShared  int      // the most that it has had when she shared them
-	neverSent   []string // values that were planted in requests and labelled rows with --here
-	contest     contestModel
-	mayHaveLent bool
-	deadUntil   map[*person]time.Time // the node has heard that an owner's lent models from before this time are void
+	link         string   // the join link that the node showed last
+	isJoining    bool     // the node keeps trying a link, so its team may change at any time
+	settings     settings // the last confirmed settings; nil before the first start
+	unsure       settings // were asked for, and the process was killed or could not write them down
+	mayHaveMoved bool     // it has left its team or got a link, so its consents may end at any time
+	pending      settings // were asked for with a link or since, and end if another link cancels that join
+	read         []row    // training and test rows, as they were at the last start
+	isEdited     bool     // a file has changed since then
+	hasNewMail   bool     // the file of --with was overwritten, and a restart will read it
+	labelled     []int    // how many labelled rows it has; several counts if it was killed while they changed
+	undone       []int    // the value of labelled before the last rows were added
+	mostShared   int      // the most that it has had when she shared them
+	neverSent    []string // values that were planted in requests and labelled rows with --here
+	contest      contestModel
+	mayHaveLent  bool
+	deadUntil    map[*person]time.Time // the node has heard that an owner's lent models from before this time are void
 
 	isKeptByPolicy bool // her settings ask for a copy, but the model is trained on rows of a hidden test
 

@@ -35,9 +35,11 @@ func (s settings) deleteAll(names []string) {
 // needFiles reports whether a running node reads its files for a change to these settings.
 func (s settings) needFiles() bool {
 	others := maps.Clone(s)
-	others.deleteAll([]string{"here", "members-only", "send-rows"})
-	if !others.isOn("lend") {
-		delete(others, "lend")
+	others.deleteAll([]string{"here", "members-only"})
+	for _, name := range []string{"lend", "send-rows"} {
+		if !others.isOn(name) {
+			delete(others, name)
+		}
 	}
 	return len(s) == 0 || len(others) > 0
 }
@@ -93,6 +95,7 @@ func (s *scenario) wish(p *person, words []string) (asked settings, saysYes bool
 			p.contest.board = nil
 		}
 	}
+	p.mayHaveMoved = p.mayHaveMoved || asked["join"] != ""
 	if asked["join"] != "" && p.pending == nil {
 		p.pending = settings{}
 	}
@@ -293,7 +296,7 @@ func (s *scenario) confirm(p *person, asked settings, mustWork, hasReadFiles boo
 		case isAsked && fileName(now[name]) != fileName(strings.TrimSuffix(want, "none")):
 			s.broken("a setting is not as it was asked for", "%s has %s=%s, and asked for %s", p.Name, name, now[name], want)
 		case isAsked || isUnsure || p.settings == nil || otherTable && goesWithTable:
-		case name == "send-rows" && !now.isOn(name) && (asked["join"]+p.unsure["join"] != "" || p.pending != nil):
+		case slices.Contains(consents, name) && !now.isOn(name) && p.mayHaveMoved:
 		case name == "allow-guessing" && asked["answers"]+p.unsure["answers"]+asked["id"] != "":
 		case now[name] != p.settings[name]:
 			s.broken("a setting is lost", "%s has %s=%s, and had %s", p.Name, name, now[name], p.settings[name])
@@ -314,11 +317,34 @@ func (s *scenario) confirm(p *person, asked settings, mustWork, hasReadFiles boo
 	if p.isJoining && p.pending != nil {
 		s.forget(p)
 	} else if !p.isFull && !p.mayCrash {
+		p.mayHaveMoved = p.mayHaveMoved && (p.pending != nil || !hasReadFiles)
 		p.pending = nil
 	}
 	if link := asked["join"]; link != "" && mustWork && p.Runs() && !strings.HasSuffix(link, "="+p.token()) {
 		s.broken("a good link has not let a node in", "%s has %s, and was given %s", p.Name, p.link, link)
 	}
+}
+
+// consents are the settings that end in another team.
+var consents = []string{"lend", "send-rows", "hand-out"}
+
+// followConsents notes the consents that a running node has ended by itself.
+func (s *scenario) followConsents(p *person) {
+	if !p.mayHaveMoved || !p.Runs() {
+		return
+	}
+	now, ok := s.settingsOf(p)
+	hasEnded := func(name string) bool { return p.settings.isOn(name) && !now.isOn(name) }
+	if !ok || !slices.ContainsFunc(consents, hasEnded) {
+		return
+	}
+	s.checkSent(p, p.settings, now)
+	for _, name := range consents {
+		if hasEnded(name) {
+			p.settings[name] = "false"
+		}
+	}
+	s.checkExportPolicy(p)
 }
 
 // readFiles notes that the node has the present rows of its files.

@@ -197,6 +197,8 @@ func (s *scenario) leave(p *person, _ []string) {
 	if team, ok := s.members(p); ok && err == nil && (p.token() == before || slices.ContainsFunc(team.Members[1:], p.isTeammate)) {
 		s.broken("who has left is still in the team", "%s lists %v", p.Name, team.Members)
 	}
+	p.mayHaveMoved = true
+	s.followConsents(p)
 }
 
 func (s *scenario) remove(p *person, words []string) {
