@@ -22,7 +22,9 @@ func CheckTable(view *team.View, asked input.Rows, o consensus.Options) error {
 			continue
 		}
 		absent := asked.AbsentKeyFeatures(m.Card.Card, m.Names)
-		absent = slices.DeleteFunc(absent, func(name string) bool { return !q.mayName(name) })
+		absent = slices.DeleteFunc(absent, func(name string) bool {
+			return !q.mayName(name) || name == m.IDColumn() // a notebook's pipeline may take the id, only to drop it
+		})
 		if len(absent) == 0 {
 			continue
 		}
