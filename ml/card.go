@@ -21,7 +21,7 @@ type Card struct {
 	OwnCode bool `json:"own_code,omitempty" description:"the user wrote the model, so two of the same kind may differ in algorithm"`
 
 	Tested int    `json:"tested,omitempty" description:"number of validation rows; related rows, such as one patient's visits, count as one"`
-	Later  *Later `json:"later,omitempty" description:"score in a time-based split, if clearly worse than the ordinary score, or if the target has a trend"`
+	Later  *Later `json:"later,omitempty" description:"score in a time-based split, if worse than the ordinary score"`
 
 	ConsecutiveFolds bool `json:"consecutive_folds,omitempty" description:"the rows are in time order, so each validation fold has consecutive rows; absent for random folds"`
 

@@ -126,7 +126,7 @@ func TestTimeBasedSplitDetectsDrift(t *testing.T) {
 		for _, i := range []int{220, 260, 300} {
 			row := ml.Row{{}, ml.Text(day(i)), ml.Number(0)}
 			off, most := math.Abs(ask(t, m, row)[0].Number-float64(i)), card.ErrorBoundFor(row)
-			if off > 1.1*most || most > 3*off+10 {
+			if off > 1.1*most || most > 3*off+5 {
 				t.Errorf("%s on day %d is off by %.1f, and says at most %.1f", kind, i, off, most)
 			}
 		}

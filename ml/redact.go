@@ -242,7 +242,6 @@ func (c Card) Rounded() Card {
 	if c.Later != nil {
 		later := *c.Later
 		later.Days, later.Error, later.Most = twoDigits(later.Days), twoDigits(later.Error), twoDigits(later.Most)
-		later.Trend = twoDigits(later.Trend)
 		c.Later = &later
 	}
 	c.Facts = c.Facts.rounded()

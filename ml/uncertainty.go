@@ -14,7 +14,6 @@ type Later struct {
 	Accuracy float64 `json:"accuracy,omitempty" description:"accuracy on the newest rows, from 0 to 1"`
 	Error    float64 `json:"error,omitempty" description:"regression: MAE on the newest rows"`
 	Most     float64 `json:"most,omitempty" description:"regression: 90th percentile of the absolute error there"`
-	Trend    float64 `json:"trend,omitempty" description:"regression: how far the mean target moves in so many days"`
 }
 
 // ErrorBoundFor returns the 90 % error bound of the prediction for row, or 0 if it is unknown. Beyond the tested forecast
@@ -25,9 +24,7 @@ func (c *Card) ErrorBoundFor(row Row) float64 {
 	}
 	if days := c.daysAhead(row); days > 0 {
 		ahead := days / (0.9 * c.Later.Days) // if errors grow linearly, Later.Most (90th percentile) is the error at 0.9 × Days
-		beyond := min(max(0, ahead-1), 1000)
-		growth := max(c.Later.Most, c.Later.Trend) // a model that followed the trend in the test stops where it clips its inputs
-		return max(c.Number.Most, c.Later.Most+beyond*growth)
+		return max(c.Number.Most, c.Later.Most*min(max(1, ahead), 1000))
 	}
 	return c.Number.Most
 }
@@ -95,6 +92,6 @@ func (l *Later) IsValid() bool {
 	if l == nil {
 		return true
 	}
-	isFinite := max(l.Error, l.Most, l.Trend, math.Abs(l.Until)) < maxNumber
+	isFinite := max(l.Error, l.Most, math.Abs(l.Until)) < maxNumber
 	return isFinite && l.Days > 0 && min(l.Accuracy, l.Most) >= 0 && l.Accuracy <= 1
 }

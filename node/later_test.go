@@ -33,10 +33,11 @@ func testIntervalCoversTrendAtFutureDates(t *simulation.T) {
 		t.Fatal(err)
 	}
 	n := run(t, t.TempDir(), node.Config{Name: "ana", Model: model, Table: table})
-	if m := n.Members(t.Context()).Members[0]; m.Later == nil || m.Later.Trend < 3*m.Error {
+	if m := n.Members(t.Context()).Members[0]; m.Later == nil || m.Later.Error < 2*m.Error {
 		t.Errorf("it is off by %v, and for later dates: %+v", m.Error, m.Later)
 	}
-	for i, widest := range map[int]float64{30: 15, 80: 100, 95: 200} {
+	// Within the training period, the interval is that of an unseen fifth, over which the sales rise by 28.
+	for i, widest := range map[int]float64{30: 2 * 28, 80: 100, 95: 200} {
 		row := api.Features{List: ml.Row{ml.Text(week(i))}}
 		c, err := clientOf(n).Consensus(t.Context(), row, api.Options{})
 		if err != nil {

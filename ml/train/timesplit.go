@@ -10,7 +10,6 @@ import (
 	"caucus/ml"
 	"caucus/ml/algorithms"
 	"caucus/ml/dataset"
-	"caucus/ml/table"
 )
 
 // A timeSplit trains on the older rows and tests on the newest fifth, to find out whether the data drifts over time.
@@ -27,22 +26,12 @@ func newTimeSplit(t *dataset.Dataset, minRows int) *timeSplit {
 		return l
 	}
 	dates, _ := t.Dates()
-	if t.Numbers != nil {
-		l.card.Trend = math.Abs(slope(dates, t.Numbers)) * l.card.Days
-	}
 	l.card.Until = ml.TrimmedMax(dates, t.Individuals, minRows)
 	if isColumn := slices.Contains(ml.Names(t.Columns), l.card.Column); isColumn { // exact dates, not periods such as year + month
 		step := 7 * math.Ceil(l.card.Days/20/7) // round up, so that the card does not reveal the date of a single row
 		l.card.Until = step * math.Ceil(l.card.Until/step)
 	}
 	return l
-}
-
-// slope returns the least-squares change of the target per day, on the rows that have a date.
-func slope(dates, targets []float64) float64 {
-	dated := slices.DeleteFunc(sampleOf(len(dates), len(dates)), func(row int) bool { return math.IsNaN(dates[row]) })
-	_, perDay := stat.LinearRegression(table.Pick(dates, dated), table.Pick(targets, dated), nil, false)
-	return perDay
 }
 
 // run fits a model without the newest rows, and records its errors on them. If fitting fails, it records nothing.
@@ -61,17 +50,19 @@ func (l *timeSplit) run(ctx context.Context, d algorithms.Data, fit func(algorit
 }
 
 // result returns the card's score on later dates. It is nil unless the error on the newest rows exceeds the usual
-// cross-validation error by 20% and by two standard errors, or the target's trend over their period exceeds that error.
-func (l *timeSplit) result(usual []float64, isNumber bool) *ml.Later {
+// cross-validation error: by 20% and by two standard errors, or at all in a regression on consecutive folds.
+func (l *timeSplit) result(usual []float64, isNumber, isConsecutive bool) *ml.Later {
 	if len(l.errors) == 0 || len(usual) < 2 {
 		return nil
 	}
 	later, laterVariance := stat.MeanVariance(l.errors, nil)
 	now, variance := stat.MeanVariance(usual, nil)
 	standardError := math.Sqrt(laterVariance/float64(len(l.errors)) + variance/float64(len(usual)))
-	isWorse := later-now > max(now/5, 2*standardError)
-	hasTrend := l.card.Trend > now // no model follows it for long
-	if !isWorse && !hasTrend {
+	margin := max(now/5, 2*standardError)
+	if isNumber && isConsecutive { // the usual error already includes a drift, which the interval must still follow
+		margin = 0
+	}
+	if later-now <= margin {
 		return nil
 	}
 	card := l.card

@@ -197,7 +197,7 @@ func (m *Model) measure(answers [][]float64, truth algorithms.Data, later *timeS
 		answers[i][0] = m.card.Number.Clamp(answers[i][0])
 	}
 	errors := errorsOf(answers, truth)
-	m.card.Later = later.result(errors, m.card.Number != nil)
+	m.card.Later = later.result(errors, m.card.Number != nil, m.card.ConsecutiveFolds)
 	switch {
 	case len(answers) == 0:
 	case m.card.Number != nil:

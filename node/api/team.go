@@ -104,7 +104,7 @@ type Member struct {
 	Accuracy float64   `json:"accuracy,omitempty" description:"held-out accuracy that the member reports on its own data, from 0 to 1"`
 	Balanced float64   `json:"balanced_accuracy,omitempty" description:"its balanced accuracy: the mean recall over all classes"`
 	Range    []float64 `json:"accuracy_range,omitempty" description:"95% CI of the accuracy"`
-	Later    *ml.Later `json:"later,omitempty" description:"its score in a time-based split, if clearly worse, or if the target has a trend"`
+	Later    *ml.Later `json:"later,omitempty" description:"its score in a time-based split, if worse"`
 	Facts    *ml.Facts `json:"facts,omitempty" description:"its baseline score, feature importances and other diagnostics"`
 	Error    float64   `json:"error,omitempty" description:"regression: held-out MAE that the member reports on its own data"`
 	Asks     string    `json:"asks,omitempty" description:"an external host to which the member's model sends input rows"`
