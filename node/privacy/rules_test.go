@@ -75,7 +75,7 @@ var rules = map[string]map[string]rule{
 	"table.Form":           {"Unit": name, "Date": name, "Notation": name},
 	"ml.NumberCard":        {"Error": digits(2), "Most": digits(2), "Min": digits(3), "Max": digits(3), "Typical": digits(3)},
 	"ml.Spread":            {"Base": digits(6), "Slope": digits(2), "Least": digits(2)}, // Base is made of three rounded numbers
-	"ml.Later":             {"Column": name, "Days": digits(2), "Until": inWeeks, "Accuracy": ofAll, "Error": digits(2), "Most": digits(2), "Trend": digits(2)},
+	"ml.Later":             {"Column": name, "Days": digits(2), "Until": inWeeks, "Accuracy": ofAll, "Error": digits(2), "Most": digits(2)},
 	"ml.Facts":             {"Always": label, "Fixed": digits(2), "GiveAway": name, "Alone": digits(2)},
 	"ml.Spelling":          {"Target": name, "Classes": label},
 	"ml.Reliance":          {"Column": name, "Loss": digits(2)},
@@ -224,7 +224,7 @@ func TestSharedValuesObeyPrivacyRules(t *testing.T) {
 	// These tables give no such figures.
 	const exact = 0.123456789
 	rare := ml.Card{
-		Later:  &ml.Later{Days: exact, Error: exact, Most: exact, Trend: exact},
+		Later:  &ml.Later{Days: exact, Error: exact, Most: exact},
 		Facts:  &ml.Facts{Fixed: exact, Alone: exact},
 		Number: &ml.NumberCard{Min: 1, Typical: 5 + exact, Max: 9, Spread: ml.Spread{Base: exact, Slope: exact, Least: exact}},
 	}
