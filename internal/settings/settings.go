@@ -29,7 +29,7 @@ type Settings struct {
 	As     string            `flag:"as" in:"up,train,export,probe" traits:"model,per-table" description:"<TASK> for a numeric target: number (regression) or labels (classification) (default: inferred; labels for a few distinct integers)"`
 	Sheet  string            `flag:"sheet" in:"up,train,export,probe" traits:"model,task,per-table,backup" description:"Read the worksheet <NAME> of an .xlsx file (default: the first with a table)"`
 	Drop   []string          `flag:"drop" in:"set,up,train,export,probe" traits:"model,per-table,backup,restriction" description:"Keep these comma-separated <COLUMNS> on this machine: your model is trained without them, and they are blank in all rows that teammates get"`
-	Person string            `flag:"person" in:"set,up,train,export,probe" traits:"model,backup,restriction" description:"Treat rows with equal values in <COLUMN> as one person, in cross-validation and in what is shared; none says that there is no such column (default: inferred)"`
+	Person string            `flag:"person" in:"set,up,train,export,probe" traits:"model,backup,restriction" description:"Treat rows with equal values in <COLUMN> as one person, in folds and in what is shared; none turns that off (default: inferred)"`
 	Ignore []string          `flag:"ignore" in:"set,train,export,probe" traits:"model,per-table" description:"Exclude these <COLUMNS> from the model's features; unlike --drop, this leaves them in your table, and teammates' models still get them"`
 	Params map[string]string `flag:"params" in:"set,train,export" traits:"model,per-table" description:"Hyperparameters as <KEY=VALUE> pairs, such as n_neighbors=7; see \"caucus train --help\""`
 
