@@ -48,7 +48,7 @@ def test_only_restrictions_outlast_a_call(share: Share, capsys: Output) -> None:
 def test_share_adds_to_the_drop_list_and_set_replaces_it(share: Share) -> None:
     share(LINEAR, X, y, name="a", drop=["c"])
     node = share(LINEAR, X, y, name="a", drop=["b"])
-    assert has(node, drop=["c", "b"])
+    assert has(node, drop=["b", "c"])
     with pytest.warns(UserWarning, match="c is no longer dropped"):
         node.set(drop=["b"])
     assert has(share(LINEAR, X, y, name="a", drop=[]), drop=[])
