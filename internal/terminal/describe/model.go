@@ -181,7 +181,7 @@ func ExampleCommand(card ml.Card) (command string, row []string) {
 			continue
 		}
 		value := c.Example()
-		if card.Rows > 0 && !c.Text && !c.HasRange() { // the card hides this column's range, as too few rows have a value
+		if card.Rows > 0 && !c.Text && !c.HasRange() && c.Support == 0 { // the card hides this column's range, as too few rows have a value
 			value = ""
 		}
 		row = append(row, c.Name+"="+value)

@@ -199,9 +199,11 @@ func (k *scorekeeper) recordResult(m *team.Member, r result, predicted predictio
 	r.Version, r.Order, r.Card = k.test.version, k.test.order, hashCard(0, m)
 	r.Table, r.IsMailed = k.test.table, m.IsMailed()
 	r.Latest = scoringRun{table.Hash(r.Version+r.Order, r.Table), m.Version, r.Answers}
-	if old.Card != r.Card && k.hasSavedCard(m, old) {
+	isUpgraded := old.Card != r.Card && k.hasSavedCard(m, old)
+	if isUpgraded {
 		old.Card = r.Card
 	}
+	isRefitted := isUpgraded && m.IsBuiltIn() // a new release may fit the same model slightly differently
 	if old.Tries > 0 && (!hasAnswered || r.ByCopy && !old.ByCopy) {
 		old.NotNow = r.Reason
 		r = old
@@ -212,7 +214,7 @@ func (k *scorekeeper) recordResult(m *team.Member, r result, predicted predictio
 		k.saveVotes(k.test.predictionFile(m.ID), predicted)
 		r.Asked = k.test.version
 		r.Earlier = earlierAnswers(old, r)
-		if k.isNewTry(old, r) && !slices.Contains(r.Earlier, r.Answers) {
+		if k.isNewTry(old, r) && !isRefitted && !slices.Contains(r.Earlier, r.Answers) {
 			r.Tries++
 		}
 	}

@@ -3,6 +3,7 @@ package hiddentest
 import (
 	"bytes"
 	"encoding/json"
+	"slices"
 
 	"caucus/ml"
 	"caucus/node/scoring/collect"
@@ -21,8 +22,34 @@ func (k *scorekeeper) hasSavedCard(m *team.Member, r result) bool {
 		return false
 	}
 	redacted := func(card ml.Card) []byte {
-		text, _ := json.Marshal(card.Redacted(card.Least)) // cannot fail: cards are sent as JSON
+		card = card.Redacted(card.Least)
+		if !isTrimmed(saved.Card) {
+			card = withoutRanges(card)
+		}
+		text, _ := json.Marshal(card) // cannot fail: cards are sent as JSON
 		return text
 	}
 	return bytes.Equal(redacted(saved.Card), redacted(m.Card.Card))
+}
+
+func isTrimmed(card ml.Card) bool {
+	hasSupport := func(c ml.Column) bool { return c.Support > 0 }
+	return slices.ContainsFunc(card.Columns, hasSupport) || card.Number != nil && card.Number.Support > 0
+}
+
+// withoutRanges returns card without what differs between a stored card and today's for the same model.
+func withoutRanges(card ml.Card) ml.Card {
+	card.Columns = slices.Clone(card.Columns)
+	for j := range card.Columns {
+		c := &card.Columns[j]
+		c.Min, c.Max, c.Typical = 0, 0, 0
+		c.Trimming = ml.Trimming{}
+		c.GapCost = 0
+		c.HasGaps = false
+	}
+	if card.Number != nil {
+		card.Number = &ml.NumberCard{Error: card.Number.Error, Most: card.Number.Most}
+	}
+	card.Later = nil
+	return card
 }
