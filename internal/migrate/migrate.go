@@ -37,6 +37,7 @@ var steps = []step{
 	{apply: bindConsents},
 	{apply: keepForAnyone},
 	{apply: scopeLabels},
+	{apply: bindSharedLabels},
 	{apply: numberImageCopies},
 	{apply: assumeProvedTokens},
 	{apply: invertNameBindings},

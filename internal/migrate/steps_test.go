@@ -121,6 +121,12 @@ var stepCases = []struct {
 		want: "[1 true]",
 	},
 	{
+		name: "shared labelled rows stay shared with the team", fixture: "0.11.0/state/nodes/teacher",
+		edits: files{"labels.jsonl": `{"features":{"a":1},"label":"x","scope":"team"}` + "\n"},
+		read:  func(t *testing.T, f *state.Folder) any { return openLabels(t, f).Labels().Shared },
+		want:  "1",
+	},
+	{
 		name: "a node alone is no script's", fixture: "0.3.0/state/nodes/ana",
 		read: fromSettings(func(l *settings.Last) any { return []any{len(l.Script.Lines), l.Defaults.Flags()} }),
 		want: "[0 ]",

@@ -99,7 +99,7 @@ func Start(s *server.Server, config Config) (*Contest, error) {
 	routes{s, c}.add()
 	t.Cluster.Handle(topicBoard, c.handleBoard)
 	t.Cluster.Handle(topicNextBoard, c.handleNextBoard)
-	t.Cluster.HandleFetch(topicTable, func(_ []byte, w io.Writer) error { return c.send(w) })
+	t.Cluster.HandleFetch(topicTable, func(_ identity.ID, _ []byte, w io.Writer) error { return c.send(w) })
 	t.Watch(func(_ context.Context, v *team.View) { c.organiserOf(v) })
 	if c.Takes {
 		t.FetchMissing(5*time.Second, c.hasNewTable, c.fetch)

@@ -10,6 +10,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"slices"
 	"sync"
@@ -39,6 +40,7 @@ type Store struct {
 	sample   []Row         // up to MaxRows of this node's rows, without the columns in s.config.Drop
 	shared   []Row         // like sample, but only of the rows that members can fetch, and the columns of models
 	models   []input.Names // the features of the team's models
+	audience audience
 	others   map[identity.ID]*owner
 	teachers *team.Named // the nodes that s.from stands for
 }
@@ -55,6 +57,9 @@ func Open(folder *state.Folder, c Config, log *slog.Logger) (*Store, error) {
 	}
 	var err error
 	if s.own, err = readRows(folder, labelsFile, log); err != nil {
+		return nil, err
+	}
+	if s.audience, err = readAudience(folder); err != nil {
 		return nil, err
 	}
 	s.takeSample()
@@ -82,6 +87,7 @@ func Start(srv *server.Server, c Config) (*Store, error) {
 		return nil, err
 	}
 	s.canAsk = func(rows []Row) bool { return canAsk(t.CurrentView(), rows) }
+	s.followTeam(t.Cluster)
 	s.SetModels(modelsIn(t.CurrentView()))
 	if !c.Here {
 		s.announce = t.Cluster.SetLabelsDigest
@@ -92,13 +98,19 @@ func Start(srv *server.Server, c Config) (*Store, error) {
 		s.changed()
 	}
 	routes{srv, s}.add()
-	t.Cluster.HandleFetch(topicLabels, s.send)
+	t.Cluster.HandleFetch(topicLabels, func(from identity.ID, have []byte, w io.Writer) error {
+		if !t.Cluster.IsTeammate(from, s.sharedWith()) {
+			return errors.New("no labelled row is shared with this team")
+		}
+		return s.send(have, w)
+	})
 	t.FetchMissing(10*time.Second,
 		func(m *team.Member) bool {
 			return m.SharesTask() && s.RecordDigest(m.ID, m.Name, m.LabelsDigest) && !m.CardPending
 		},
 		func(ctx context.Context, m *team.Member) error { return s.fetch(ctx, t.Cluster, m) })
 	t.Watch(func(_ context.Context, v *team.View) {
+		s.followTeam(t.Cluster)
 		s.SetModels(modelsIn(v))
 		s.Forget(func(id identity.ID) bool {
 			m := v.Member(id)

@@ -51,12 +51,13 @@ func (s *Store) widestScope(row Packed) scope {
 
 // sharesTarget reports whether members can fetch a row, unless the node runs with --here.
 func (s *Store) sharesTarget(row Packed) bool {
-	return row.scope == teamScope && s.widestScope(row) == teamScope
+	return s.scopeOf(row) == teamScope && s.widestScope(row) == teamScope
 }
 
 // awaitsConsent reports whether Share would let more of a row leave.
 func (s *Store) awaitsConsent(row Packed) bool {
-	return row.scope != teamScope && row.scope != s.widestScope(row)
+	now := s.scopeOf(row)
+	return now != teamScope && now != s.widestScope(row)
 }
 
 // ownWhere returns some of this node's rows. The caller must hold s.mu.
@@ -76,7 +77,7 @@ func (s *Store) Consent() api.LabelConsent {
 		const text = "Members will get %s that you labelled while predicting locally, without the targets, and may keep them. Send them?"
 		consent.Question = fmt.Sprintf(text, ml.CountRows(len(rows)))
 	default:
-		const text = "Present and later members can fetch %s that you have labelled, with the targets, and may keep them. " +
+		const text = "Present and later members of this team can fetch %s that you have labelled, with the targets, and may keep them. " +
 			"Of the other columns, they get those that a member's model uses, now: %s. Later labels are not included. Share them?"
 		consent.Question = fmt.Sprintf(text, ml.CountRows(len(rows)), plain.Line(strings.Join(s.usedColumns(rows), ", ")))
 	}
@@ -103,6 +104,9 @@ func (s *Store) Share(version string) error {
 		return ErrChanged
 	}
 	if err := s.recoverUndo(); err != nil {
+		return err
+	}
+	if err := s.adoptCurrentTeam(); err != nil {
 		return err
 	}
 	before, err := readRows(s.folder, undoFile, s.log)

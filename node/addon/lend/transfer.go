@@ -57,12 +57,12 @@ func (e *exchange) find(matches func(*manifest) bool) SignedModel {
 
 func (e *exchange) serveParts() {
 	c := e.team.Cluster
-	c.HandleFetch(topicManifest, func(owner []byte, w io.Writer) error {
+	c.HandleFetch(topicManifest, func(_ identity.ID, owner []byte, w io.Writer) error {
 		_, err := w.Write(e.find(func(m *manifest) bool { return string(m.owner) == string(owner) }).signed)
 		return err
 	})
 	serve := func(topic cluster.Topic, find func(sum []byte) []byte) {
-		c.HandleFetch(topic, func(have []byte, w io.Writer) error {
+		c.HandleFetch(topic, func(_ identity.ID, have []byte, w io.Writer) error {
 			file := find(have[:min(len(have), sha256.Size)])
 			if file == nil {
 				return errNotHere

@@ -168,12 +168,13 @@ func (p *planted) label([]string) {
 }
 
 func (p *planted) share([]string) {
-	if _, err := laptop.Call[api.Labels](p.ana.Laptop, "POST /labels/share?confirm=true", nil); err != nil {
+	if _, err := laptop.Call[api.Labels](p.ana.Laptop, "POST /labels/share", nil); err != nil {
 		p.note("refused: %v", err)
 		return
 	}
 	p.secret.shared = append(p.secret.shared, p.secret.unshared...)
 	p.secret.unshared = nil
+	p.secret.sharedWith = p.ana.storedToken()
 }
 
 // predict sends new rows with the dropped column through each route that asks teammates.

@@ -35,10 +35,11 @@ type plantedSecrets struct {
 	left map[string]map[string]bool // by target, the sizes of the training rows that have left
 
 	unshared, shared []plantedRow // labelled rows
+	sharedWith       string       // the token at that time
 	haveTargetsLeft  bool
 }
 
-// wireKeyLength is the length of a size on the wire, with the first byte of the age that follows it.
+// wireKeyLength is the length of a size on the wire, with the first byte of the next value.
 const wireKeyLength = 6
 
 func (s *plantedSecrets) readTable(t *plantedTable) {
@@ -49,8 +50,9 @@ func (s *plantedSecrets) readTable(t *plantedTable) {
 	s.served = map[string]bool{}
 	for _, r := range t.rows {
 		s.served[r.size] = true
-		s.sizes[formsOf(r.size, decimalCell)[3]] = r.size
-		s.sizes[formsOf(r.size, 0)[3]] = r.size // the age is dropped
+		for _, next := range []byte{sizeCell, decimalCell, 0} { // the next row's size, the first age, or a blank one
+			s.sizes[formsOf(r.size, next)[3]] = r.size
+		}
 	}
 }
 
@@ -107,6 +109,9 @@ func (p *planted) checkSent() int {
 		p.broken("the target of a labelled row has left unshared", "of %d rows", len(p.secret.unshared))
 	}
 	if hasTarget(sent, p.secret.shared) {
+		if p.secret.sharedWith != p.ana.storedToken() {
+			p.broken("a labelled target has followed its node to another team", "of %d rows", len(p.secret.shared))
+		}
 		p.secret.haveTargetsLeft = true
 	}
 	return p.checkTrainingRows(sent)
@@ -221,7 +226,8 @@ func TestConsentsLetOutWhatTheyName(t *testing.T) {
 		ana types
 		ana configures cy
 		ana shares
-		ana has-sent rows=1000 targets=true`)
+		ana has-sent rows=1000 targets=true
+		ana configures bo`)
 }
 
 func TestNoPlantedSecretLeaves(t *testing.T) {

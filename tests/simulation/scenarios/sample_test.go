@@ -54,7 +54,10 @@ func formsOf(text string, next ...byte) []string {
 	return []string{text, string(little), string(big), string(append(decimal, next...))}
 }
 
-const decimalCell = 8
+const (
+	decimalCell = 8
+	sizeCell    = decimalCell | 6<<4 // with six decimal places
+)
 
 // trainingCell is looked for only in what is not packed, since a lent model may have such a value.
 const trainingCell = "a cell of a training row"
@@ -70,7 +73,7 @@ func (s *scenario) sampleSecrets(p *person, now settings) (all []secret) {
 		for _, r := range s.file(p, name).rows {
 			var cells []string
 			if !isSent {
-				cells = formsOf(r.size, decimalCell) // the age follows
+				cells = formsOf(r.size, sizeCell) // the size of the next row follows
 			}
 			if s.layout.numbers && !p.mayPredictTargets {
 				cells = append(cells, formsOf(r.answer)...)

@@ -1,0 +1,94 @@
+package labels
+
+import (
+	"errors"
+	"io/fs"
+	"slices"
+
+	"caucus/cluster"
+	"caucus/cluster/state"
+)
+
+// TeamFile has the tag of the team that the rows of teamScope were shared with. In any other, they count as unshared.
+const TeamFile = "labels-team"
+
+// An audience is the team for which Share was last called.
+type audience struct {
+	team      cluster.TeamTag
+	isCurrent bool // the node is in that team
+}
+
+func readAudience(folder *state.Folder) (audience, error) {
+	tag, err := folder.ReadFile(TeamFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		return audience{}, nil
+	}
+	team := cluster.TeamTag(tag)
+	return audience{team: team, isCurrent: team == teamOf(folder)}, err
+}
+
+func teamOf(folder *state.Folder) cluster.TeamTag {
+	token, _ := folder.Token()
+	return cluster.TagOf(token)
+}
+
+// sharedWith returns the team that may fetch rows.
+func (s *Store) sharedWith() cluster.TeamTag {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.audience.team
+}
+
+// followTeam withdraws the shared rows while the node is in another team. A removal changes only the team's token.
+func (s *Store) followTeam(c *cluster.Cluster) {
+	team := s.sharedWith()
+	now := audience{team: team, isCurrent: c.IsTeam(team)}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.audience.team != team || s.audience == now {
+		return
+	}
+	s.audience = now
+	s.takeShared()
+	s.announce(s.digest())
+}
+
+// scopeOf returns the scope of a row in the node's current team. The caller must hold s.mu.
+func (s *Store) scopeOf(row Packed) scope {
+	if row.scope == teamScope && !s.audience.isCurrent {
+		return scoringScope
+	}
+	return row.scope
+}
+
+// adoptCurrentTeam ends all that was shared with another team, also in the undo point. The caller must hold s.mu.
+func (s *Store) adoptCurrentTeam() error {
+	if s.audience.isCurrent {
+		return nil
+	}
+	before, err := readRows(s.folder, undoFile, s.log)
+	if err != nil {
+		return err
+	}
+	if now := s.withCurrentScopes(before); !slices.Equal(now, before) {
+		if err := s.writeRows(undoFile, now); err != nil {
+			return err
+		}
+	}
+	own := s.withCurrentScopes(s.own) // Share saves these, and its consent covers them all
+	team := teamOf(s.folder)
+	if err := s.folder.Write(TeamFile, []byte(team)); err != nil {
+		return err
+	}
+	s.own = own
+	s.audience = audience{team: team, isCurrent: true}
+	return nil
+}
+
+func (s *Store) withCurrentScopes(rows []Packed) []Packed {
+	rows = slices.Clone(rows)
+	for i, row := range rows {
+		rows[i].scope = s.scopeOf(row)
+	}
+	return rows
+}
