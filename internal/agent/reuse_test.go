@@ -44,7 +44,7 @@ func TestTighteningReadsNoFile(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, bo := newPerson(t, "ana"), newPerson(t, "bo")
 		bo.serve(bo.write("t.csv", visits()), "--model=bayes")
-		ana.serve(ana.write("t.csv", withColumn("old")), "--model=bayes", "--lend", "--join", bo.link().String())
+		ana.serve(ana.write("t.csv", withColumn("old")), "--model=bayes", "--lend", "--groups=25", "--join", bo.link().String())
 		table := ana.write("t.csv", withColumn("secret"))
 		for _, body := range []string{`{"members-only":true}`, `{"here":true}`, `{"groups":20}`, `{"name":"Dr Ana"}`} {
 			ana.want(200, "teammates get a copy", "PATCH /settings", body)
