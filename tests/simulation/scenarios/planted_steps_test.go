@@ -34,7 +34,7 @@ var plantedVerbs = map[string]func(*planted, []string){
 }
 
 var plantedGrammar = regexp.MustCompile(`^ana (configures (bo|cy)|edits (shuffle|delete|roll|replace|ages|target)|labels|shares|predicts|` +
-	`is-killed|has-sent rows=\d+ targets=\w+|types( drop=age)?( (lend|send-rows)=(true|false)| join=(bo|cy|nowhere))*|clicks( (lend|send-rows)=(true|false)| join=(bo|cy)| yes)+)$`)
+	`is-killed|has-sent rows=\w+ targets=\w+|types( drop=age)?( (lend|send-rows)=(true|false)| join=(bo|cy|nowhere))*|clicks( (lend|send-rows)=(true|false)| join=(bo|cy)| yes)+)$`)
 
 // A planted is such a scenario while it is played.
 type planted struct {

@@ -59,6 +59,7 @@ func (t *plantedTable) shuffle() {
 func (t *plantedTable) newRows(count int) (rows []plantedRow) {
 	for range count {
 		r := plantedRow{row: layout{numbers: true}.newRow(t.random, t.drawn, "green"), person: t.drawn / t.visits}
+		r.size = fmt.Sprintf("%.2s.%05d1", r.size, t.drawn*7919%100_000) // distinct for each row
 		r.income = float64(20_000 + t.random.IntN(70_000))
 		rows = append(rows, r)
 		t.drawn++

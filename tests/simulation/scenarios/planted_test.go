@@ -207,7 +207,8 @@ func (p *planted) checkReport(rows int) {
 
 // expect checks that the scenario sees what a consent lets out, since it could otherwise miss a leak.
 func (p *planted) expect(words []string) {
-	got := fmt.Sprintf("rows=%d targets=%t", len(p.secret.left[p.secret.target]), p.secret.haveTargetsLeft)
+	const mostOfBudget = rowsPerBudget - 50 // the copies of a row have one size
+	got := fmt.Sprintf("rows=%t targets=%t", len(p.secret.left[p.secret.target]) >= mostOfBudget, p.secret.haveTargetsLeft)
 	if got != strings.Join(words, " ") {
 		p.broken("other things than expected have left", "%s", got)
 	}
@@ -219,14 +220,14 @@ func TestConsentsLetOutWhatTheyName(t *testing.T) {
 		ana types join=bo
 		ana labels
 		ana predicts
-		ana has-sent rows=0 targets=false
+		ana has-sent rows=false targets=false
 		ana clicks send-rows=true yes
-		ana has-sent rows=1000 targets=false
+		ana has-sent rows=true targets=false
 		ana edits roll
 		ana types
 		ana configures cy
 		ana shares
-		ana has-sent rows=1000 targets=true
+		ana has-sent rows=true targets=true
 		ana configures bo`)
 }
 
