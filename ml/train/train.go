@@ -104,7 +104,7 @@ func New(ctx context.Context, t *dataset.Dataset, o Options) (*Model, error) {
 	m := &Model{params: o.Params, minRows: o.MinRows, table: weak.Make(t)}
 	m.card = ml.Card{Kind: o.Kind, Target: t.Target, Labels: t.Labels, Columns: t.Columns, Number: t.NumberCard(), Rows: t.Len(), LeftOut: t.LeftOut}
 	m.card.Spelling = t.Spelling
-	m.card = m.card.Trimmed(o.MinRows)
+	m.card = trimmedCard(m.card, o.MinRows)
 	m.card.Columns = pooled(m.card.Columns, o.MinRows)
 	if err := checkPooled(m.card.Columns, o.MinRows); err != nil {
 		return nil, err
@@ -142,6 +142,15 @@ func New(ctx context.Context, t *dataset.Dataset, o Options) (*Model, error) {
 		o.Progress(1)
 	}
 	return m, ctx.Err()
+}
+
+// trimmedCard trims the ranges of a card. The target keeps its unrounded median, which is the baseline's prediction.
+func trimmedCard(exact ml.Card, minRows int) ml.Card {
+	card := exact.Trimmed(minRows)
+	if target := card.Number; target != nil && target.Min < target.Max {
+		target.Typical = ml.Span{Low: target.Min, High: target.Max}.Clip(exact.Number.Typical)
+	}
+	return card
 }
 
 func (o Options) check() error {
