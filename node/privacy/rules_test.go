@@ -71,6 +71,7 @@ var rules = map[string]map[string]rule{
 		"Name": name, "Date": name, "Cycles": name, "Values": common, "Unknown": common, "Hidden": ofAll, "Tells": ofAll,
 		"Min": digits(3), "Max": digits(3), "Typical": digits(3), "Uses": never, "Filled": never, "GapCost": ofAll,
 	},
+	"api.Ensemble":         {"Method": setting, "For": setting, "Thresholds": setting, "Weights": setting, "Models": digest},
 	"ml.Trimming":          {"Support": setting, "LowerTail": digits(1), "UpperTail": digits(1)},
 	"table.Form":           {"Unit": name, "Date": name, "Notation": name},
 	"ml.NumberCard":        {"Error": digits(2), "Most": digits(2), "Min": digits(3), "Max": digits(3), "Typical": digits(3)},

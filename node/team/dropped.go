@@ -54,9 +54,12 @@ func (b blanks) apply(rows []ml.Row) []ml.Row {
 	return rows
 }
 
+// A blanking model runs on another member's machine.
+type blanking interface{ blanks() blanks }
+
 // blanks is empty for a model on this machine.
 func (m *Member) blanks() blanks {
-	if peer, isRemote := m.Model.(*remote); isRemote {
+	if peer, isRemote := m.Model.(blanking); isRemote {
 		return peer.blanks()
 	}
 	return blanks{}

@@ -27,6 +27,8 @@
 //     member no row (removals_test.go, rights_test.go).
 //  10. Training rows leave only under --send-rows, without targets or hidden rows, and only to teammates. A link to
 //     another team ends the setting (sample_test.go).
+//  11. No secret that is planted in a table reaches a guest, nor a teammate without a consent for its team and task
+//     (planted_test.go).
 //
 // steps_test.go lists the steps, and generate_test.go makes a scenario from a seed. "go test" plays a few seeds, and the
 // scenarios of found_test.go. "make simulate" plays new seeds for ten minutes. It shrinks a failing scenario to the fewest steps
