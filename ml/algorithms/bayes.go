@@ -20,17 +20,18 @@ type bayes struct {
 	Words   map[string][]float64 `json:"words"`   // per word and label: the log odds that a row has the word; added if it does
 }
 
-const (
-	maxBayesBins  = 10
-	maxBayesWords = 5000
-)
+const maxBayesWords = 5000
+
+// bayesBins returns the number of bins for each feature. It grows with the table, or a bin would always mix the classes
+// on both sides of a boundary.
+func bayesBins(rows int) int { return min(max(10, int(math.Sqrt(float64(rows))/4)), 50) }
 
 func (m *bayes) fit(ctx context.Context, d Data, o Options) error {
 	if d.Numbers != nil {
 		return errors.New("it supports only classification, not regression. Choose another model type, such as auto")
 	}
 	rows := countLabels(d)
-	*m = bayes{newBins(d, maxBayesBins), make([]float64, d.Labels), make([][][]float64, len(d.Categories)), map[string][]float64{}}
+	*m = bayes{newBins(d, bayesBins(len(d.X))), make([]float64, d.Labels), make([][][]float64, len(d.Categories)), map[string][]float64{}}
 	for k, rare := range rareWeights(d, o.NoClassWeights) {
 		m.Start[k] = math.Log(rare * (rows[k] + 1))
 	}

@@ -40,3 +40,17 @@ func TestNaiveBayesClassifiesSpam(t *testing.T) {
 		t.Errorf("it finds %.2f of the spam, and %.2f of the rest", spam, ham)
 	}
 }
+
+func TestNaiveBayesSeparatesClassesOfLargeTable(t *testing.T) {
+	d := algorithms.Data{Labels: 4, Categories: []int{0}}
+	for i := range 20_000 {
+		d.X = append(d.X, []float64{float64(i)})
+		d.Y = append(d.Y, i/5000)
+	}
+	m := fit(t, "bayes", d)
+	for class := range d.Labels {
+		if recall := found(m, d, class); recall < 0.93 { // ten bins would give 0.8
+			t.Errorf("class %d has a recall of %.2f", class, recall)
+		}
+	}
+}
