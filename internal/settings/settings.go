@@ -43,7 +43,7 @@ type Settings struct {
 	LLMModel           string `flag:"llm-model" traits:"model,per-server" description:"<NAME> of the language model, such as llama3.2"`
 	LLMKeyFile         string `flag:"llm-key-file" traits:"per-server,path" description:"Read the language model's API key from <FILE> (default: $OPENAI_API_KEY)"`
 
-	Groups        int      `flag:"groups" in:"set,export" traits:"backup,restriction" default:"5" description:"Share centroids, each the mean of at least <N> rows; 0 shares none"`
+	Groups        int      `flag:"groups" in:"set,export" traits:"backup,restriction" default:"5" description:"Let each shared centroid, category and end of a range rest on at least <N> rows; 0 shares no centroids"`
 	Lend          bool     `flag:"lend" in:"set" traits:"sharing" description:"Give each teammate a copy of your model, which votes while you are offline"`
 	SendRows      bool     `flag:"send-rows" in:"set" traits:"per-table,sharing" description:"Score teammates on up to 1,000 of your rows. Present and later members see their features and your scores, and can often infer the targets by asking your model"`
 	Answers       string   `flag:"answers" in:"export" traits:"backup,path" description:"With --lend, lend predictions for the rows of <FILE> instead of the model"`
