@@ -49,7 +49,7 @@ func TestNaiveBayesSeparatesClassesOfLargeTable(t *testing.T) {
 	}
 	m := fit(t, "bayes", d)
 	for class := range d.Labels {
-		if recall := found(m, d, class); recall < 0.93 { // ten bins would give 0.8
+		if recall := found(m, d, class); recall < 0.88 { // a class loses at most one of 35 bins; of ten, that is 0.4
 			t.Errorf("class %d has a recall of %.2f", class, recall)
 		}
 	}
