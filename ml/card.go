@@ -71,6 +71,9 @@ type Column struct {
 	GapCost int  `json:"gap_cost,omitempty" description:"regression: by how many percent the MAE rises if this feature is missing"`
 	HasGaps bool `json:"has_gaps,omitempty" description:"regression: the value is missing in 5% of the training rows or more"`
 
+	Ignored bool   `json:"ignored,omitempty" description:"a notebook's model was measured not to depend on this column"`
+	OneHot  string `json:"one_hot,omitempty" description:"in a notebook: the categorical column of which this is a one-hot column"`
+
 	Hidden int `json:"hidden,omitempty" description:"number of categories not listed: too rare to share, or too many"`
 	// Uses maps each text in Values and Unknown to its number of training rows, or of stated persons. It is never sent to other nodes, and is nil
 	// if the training table is not known.

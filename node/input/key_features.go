@@ -34,12 +34,14 @@ func (r Rows) columns() Names {
 }
 
 // AbsentKeyFeatures returns the key features of a model for which the rows have no column. If nothing was measured, as for a
-// notebook or a model file, every feature is one. names is the index of the model's columns.
+// notebook or a model file, every feature that it does not ignore is one.
+// names is the index of the model's columns.
 func (r Rows) AbsentKeyFeatures(card ml.Card, names Names) []string {
 	if card.IsImageModel() {
 		return nil
 	}
 	absent := r.columns().Lacks(card.Columns, names)
+	absent = slices.DeleteFunc(absent, func(c ml.Column) bool { return c.Ignored })
 	hasScore := func(c ml.Column) bool { return c.Tells > 0 }
 	isMeasured := slices.ContainsFunc(card.Columns, hasScore) || card.Facts.ImportantFeatures() != nil
 	if isMeasured && len(absent) < len(card.Columns) {

@@ -18,6 +18,9 @@ func (n Names) Lacks(columns []ml.Column, member Names) (lacking []ml.Column) {
 			given[d.index] = member.alike[key] == nil
 		}
 	}
+	for _, j := range n.absentDummies(columns, member) {
+		given[j] = true
+	}
 	for j, c := range columns {
 		isDummy := func(category string) bool { _, ok := n.indexes[c.Name+"_"+category]; return ok }
 		if !given[j] && n.Sources(c.Name, member) == nil && !slices.ContainsFunc(c.Values, isDummy) {
@@ -50,9 +53,10 @@ const AsNumber = " as a number"
 // MissingFor lists the columns of a member's model that the rows lack, or that hold text where it needs numbers.
 func (r Rows) MissingFor(member ml.Card, names Names) []string {
 	lacking := ml.Names(r.Lacks(member.Columns, names))
-	for _, c := range member.Columns {
+	zeros := r.zeroColumns(member.Columns, names)
+	for j, c := range member.Columns {
 		index := r.FindFor(names, c.Name)
-		if slices.Contains(r.Padded, index) {
+		if slices.Contains(r.Padded, index) && !slices.Contains(zeros, j) {
 			lacking = append(lacking, c.Name)
 		}
 		if index < 0 || c.Text || c.Date != "" || c.MayHoldText() {

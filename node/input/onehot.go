@@ -66,6 +66,45 @@ func (r Rows) toDummies(rows []ml.Row, columns []ml.Column, names Names) {
 	}
 }
 
+// absentDummies returns the indexes of a member's one-hot columns that n lacks, although it has others of the same source.
+// pandas.get_dummies makes no column for a category that the rows do not have.
+func (n Names) absentDummies(columns []ml.Column, member Names) (absent []int) {
+	isEncoded := map[string]bool{}
+	for j := range columns {
+		switch c := &columns[j]; {
+		case c.OneHot == "":
+		case n.Sources(c.Name, member) == nil:
+			absent = append(absent, j)
+		default:
+			isEncoded[c.OneHot] = true
+		}
+	}
+	return slices.DeleteFunc(absent, func(j int) bool { return !isEncoded[columns[j].OneHot] })
+}
+
+// zeroColumns returns the absentDummies of the columns that the rows came with.
+func (r Rows) zeroColumns(columns []ml.Column, member Names) []int {
+	if !slices.ContainsFunc(columns, func(c ml.Column) bool { return c.OneHot != "" }) {
+		return nil
+	}
+	return r.columns().absentDummies(columns, member)
+}
+
+// fillZeros sets the missing values in some one-hot columns to 0, or False.
+func fillZeros(rows []ml.Row, columns []ml.Column, indexes []int) {
+	for _, j := range indexes {
+		zero := ml.Number(0)
+		if columns[j].Text {
+			zero = ml.Text("False")
+		}
+		for _, row := range rows {
+			if row[j].IsUnknown() {
+				row[j] = zero
+			}
+		}
+	}
+}
+
 func isNumber(category string) bool { return strings.Trim(category, "-.0123456789") == "" }
 
 // isTrue reports whether a cell of a one-hot column is set.

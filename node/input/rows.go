@@ -200,7 +200,8 @@ func (r Rows) IsBulk() bool { return r.FromFile || r.Len() > 1 }
 
 // For rearranges the rows for a member's model, given its model card and column names. Absent columns get missing values.
 func (r Rows) For(member ml.Card, names Names) []ml.Row {
-	if slices.Equal(names.List, r.List) && (r.cells == nil || r.matchTypes(member.Columns)) {
+	zeros := r.zeroColumns(member.Columns, names)
+	if len(zeros) == 0 && slices.Equal(names.List, r.List) && (r.cells == nil || r.matchTypes(member.Columns)) {
 		return member.ReadTexts(r.Values)
 	}
 	width := len(names.List)
@@ -222,6 +223,7 @@ func (r Rows) For(member ml.Card, names Names) []ml.Row {
 		}
 	}
 	r.toDummies(rows, member.Columns, names)
+	fillZeros(rows, member.Columns, zeros)
 	return member.ReadTexts(rows)
 }
 

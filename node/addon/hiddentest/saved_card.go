@@ -46,6 +46,8 @@ func withoutRanges(card ml.Card) ml.Card {
 		c.Trimming = ml.Trimming{}
 		c.GapCost = 0
 		c.HasGaps = false
+		c.Ignored = false
+		c.OneHot = ""
 	}
 	if card.Number != nil {
 		card.Number = &ml.NumberCard{Error: card.Number.Error, Most: card.Number.Most}

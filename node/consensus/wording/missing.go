@@ -32,11 +32,17 @@ func (q request) lackOf(m *team.Member) lack {
 	}
 	l.features = slices.DeleteFunc(asked.MissingFor(m.Card.Card, m.Names), func(feature string) bool {
 		name := strings.TrimSuffix(feature, input.AsNumber)
-		return !q.mayName(name) || !m.Receives(name)
+		return !q.mayName(name) || !m.Receives(name) || ignores(m, name)
 	})
 	isKey := func(c ml.Column) bool { return input.IsKeyFeature(m.Card.Card, c) }
 	l.isKey = m.ID == view.Self.ID && slices.ContainsFunc(asked.Lacks(m.Columns, m.Names), isKey)
 	return l
+}
+
+// ignores reports whether a member's vote does not depend on a column. Lent predictions are looked up by all columns.
+func ignores(m *team.Member, name string) bool {
+	j := m.Names.Find(name)
+	return j >= 0 && m.Columns[j].Ignored && !m.LentInUse.IsPredictions()
 }
 
 // addKey adds a feature that the model relies on, and that most rows have no value for.
