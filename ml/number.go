@@ -22,6 +22,8 @@ type NumberCard struct {
 	Typical float64 `json:"typical,omitempty" description:"median of the target"`
 	Trimming
 
+	UsualGaps int `json:"usual_gaps,omitempty" description:"95th percentile of how many features with has_gaps a training row lacks"`
+
 	NonNegative bool `json:"non_negative,omitempty" description:"no training target is negative"`
 
 	Form table.Form `json:"form,omitzero" description:"the target's format; only for percentages and notations such as 2h 50m"`

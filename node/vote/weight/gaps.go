@@ -19,12 +19,13 @@ func gapCosts(card ml.Card) (costs []int) {
 	isMeasured := slices.ContainsFunc(card.Columns, func(c ml.Column) bool { return c.GapCost > 0 })
 	for _, c := range card.Columns {
 		isMinor := card.Facts.KnowsReliance() && !input.IsKeyFeature(card, c) && !slices.Contains(card.Facts.ImportantFeatures(), c.Name)
-		isUsual := c.Empty || c.HasGaps // so the errors on the card include such rows
 		switch {
 		case isMeasured:
 			costs = append(costs, c.GapCost)
-		case isMinor || isUsual:
+		case isMinor || c.Ignored || c.Empty:
 			costs = append(costs, 0)
+		case c.HasGaps: // the errors on the card include such rows, but only with so many gaps at once
+			costs = append(costs, (maxGapCost-1)/max(1, card.Number.UsualGaps))
 		default:
 			costs = append(costs, maxGapCost)
 		}
