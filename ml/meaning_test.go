@@ -49,7 +49,7 @@ func TestCellsWithUnitsRangesAndMarkersParseAsNumbers(t *testing.T) {
 		{like("453%d"), "2024-02-01", 45323, ""},
 		{like("1,00%d"), "1.003", 1.003, ""},
 		{like("%d.5"), "25,000", 25000, ""},
-		{like("0.%d"), "0.3%", 0.003, ""},
+		{like("0.%d"), "0.3%", 0.3, ""},
 		{like("-0.%d"), "-0.3%", -0.003, ""},
 		{like("0.%d%%"), "0.3%", 0.3, ""},
 		{like("%d.5"), "0.3%", 0.3, ""},
@@ -74,6 +74,27 @@ func TestCellsWithUnitsRangesAndMarkersParseAsNumbers(t *testing.T) {
 	}
 	if note := (&ml.Column{Name: "age"}).Check(ml.Parse("inf")); note != "age is infinite (inf), and is treated as missing" {
 		t.Errorf("the note for inf is %q", note)
+	}
+}
+
+func TestSmallPercentageIsReadByNameAndRange(t *testing.T) {
+	for name, c := range map[string]struct {
+		column ml.Column
+		asked  string
+		want   float64
+	}{
+		"fractions down to 0.001":     {ml.Column{Name: "rate", Min: 0.001, Max: 0.3}, "0.3%", 0.003},
+		"fractions, trimmed":          {ml.Column{Name: "rate", Min: 0.006, Max: 0.3}, "0.3%", 0.003},
+		"the name says percent":       {ml.Column{Name: "carbon_pct", Max: 0.6}, "0.35%", 0.35},
+		"the fraction is far below":   {ml.Column{Name: "carbon", Min: 0.02, Max: 0.6}, "0.35%", 0.35},
+		"fractions despite the name":  {ml.Column{Name: "win_pct", Min: 0.1, Max: 0.9}, "55%", 0.55},
+		"neither reading is in range": {ml.Column{Name: "share", Min: 0.2, Max: 0.6}, "2%", 0.02},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if got, _ := c.column.Read(ml.Parse(c.asked)); got != c.want {
+				t.Errorf("%s is %v, want %v", c.asked, got, c.want)
+			}
+		})
 	}
 }
 

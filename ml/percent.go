@@ -2,6 +2,7 @@ package ml
 
 import (
 	"math"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -29,7 +30,24 @@ func (c *Column) hasFractionOf(x float64) bool {
 	if c.Form.Percent || c.Max <= c.Min {
 		return false
 	}
-	return c.storesFractions || c.largest() <= 1 || c.largest() < 5 && c.IsOutOfBounds(x)
+	if c.storesFractions {
+		return true
+	}
+	if c.largest() <= 1 {
+		return !c.isSmallPercentage(x)
+	}
+	return c.largest() < 5 && c.IsOutOfBounds(x)
+}
+
+var percentName = regexp.MustCompile(`(?i)%|pct|per ?cent|pro[cz]ent|pourcent|porcent`)
+
+// isSmallPercentage reports whether "x%" means x, although the column has no value above 1. Either its name says so and
+// x is near its range, or x is in that range and x/100 far below it.
+func (c *Column) isSmallPercentage(x float64) bool {
+	if percentName.MatchString(c.Name) {
+		return math.Abs(x) <= 1.5*c.largest()
+	}
+	return x > 0 && x <= 1.1*c.Max && x/100 < c.Min/3
 }
 
 // forPercentages returns a copy of c that reads every percentage on the same scale: "12%" is always 12, or always 0.12. It

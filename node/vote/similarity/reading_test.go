@@ -51,7 +51,8 @@ func TestTeammatesColumnFormatsHelpParseInput(t *testing.T) {
 		{"%d", "%d m²", "%d", "large", ""},
 		{"0.%d", "%d%%", "%d%%", "1%", "0.01"},
 		{"%d", "%d%%", "%d%%", "1%", "1"},
-		{"0.%d", "0.%d", "0.%d", "0.3%", "0.003"},
+		{"0.0%d", "0.0%d", "0.0%d", "0.3%", "0.003"},
+		{"0.%d", "0.%d", "0.%d", "0.3%", "0.3"},
 		{"0.%d", "0.%d%%", "0.%d", "0.3%", "0.3"},
 	} {
 		k := teamWith(t, written(test.own), written(test.second), written(test.third))
