@@ -129,6 +129,21 @@ func TestResumeWithoutARecordRefusesRowsThatWouldChange(t *testing.T) {
 	}
 }
 
+func TestResumeRefusesAFlagWhoseColumnsTheOutputLacks(t *testing.T) {
+	for _, flag := range []string{"--sure", "--probabilities"} {
+		t.Run(flag, func(t *testing.T) {
+			const saved = "x,prediction,agreement,ana\na,yes,1,yes\n"
+			caucus := playNodeWith(t, api.Card{}, sayYes)
+			putFile(t, "new.csv", "x\na\nb\n")
+			putFile(t, "out.csv", saved)
+			if out := caucus(1, "consensus new.csv --save out.csv --resume "+flag); !strings.Contains(out, "predicted without "+flag) {
+				t.Error(out)
+			}
+			wantFile(t, "out.csv", saved)
+		})
+	}
+}
+
 func TestResumeRefusesOtherFlagsAndModels(t *testing.T) {
 	const flags = " --threshold yes=0.2"
 	team := map[string]string{"ana": "1", "bo": "2"}

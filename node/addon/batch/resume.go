@@ -94,9 +94,15 @@ func (j *job) skipFinished() (at resumePoint, err error) {
 		return at, err
 	}
 	header, _ := answered.Read() // restoreHeader rejects an unreadable header
+	wantsSure, wantsProbabilities := j.Sure, j.Probabilities
 	copied, ok := j.restoreHeader(header)
-	if !ok {
+	switch {
+	case !ok:
 		return at, fmt.Errorf(notMadeFrom, path, j.Data)
+	case wantsSure && !j.Sure:
+		return at, j.otherRun("its rows were predicted without --sure")
+	case wantsProbabilities && !j.Probabilities && !j.summary.number:
+		return at, j.otherRun("its rows were predicted without --probabilities")
 	}
 	size, hasLineBreak, err := endOf(file)
 	if !hasLineBreak && strings.Contains(strings.Join(j.summary.members, ""), "\r") { // all rows were read as the header

@@ -76,6 +76,10 @@ func (j *job) checkRecord(e *api.Ensemble) error {
 	if change == "" {
 		return nil
 	}
+	return j.otherRun(change)
+}
+
+func (j *job) otherRun(change string) error {
 	const text = "%w %s: %s. Restore that, or save under another name to predict all rows alike"
 	return fmt.Errorf(text, errOtherRun, j.csvPath(), change)
 }
