@@ -17,7 +17,7 @@ import (
 
 // switches has the web UI's explanation of each switch: which data leaves the machine when it is on.
 var switches = map[string]string{
-	"lend":         "Each teammate gets a copy of your model, which votes while you are offline. They may keep it, and they pass it on to later members.",
+	"lend":         "Each teammate gets a copy of your model, which votes while you are offline. They may keep it, and pass it on to later members.",
 	"here":         "No input and no labelled row leaves this machine: only your model and lent models vote.",
 	"members-only": "Only members of your team get predictions from your model. Guests without the password get none.",
 	"hand-out": "Anyone with your join link gets your table and its target, except the hidden test set and dropped columns. " +

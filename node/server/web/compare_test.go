@@ -10,7 +10,7 @@ import (
 
 func TestTeamTabComparesMembersTables(t *testing.T) {
 	csv := func(zeros string) (csv string) {
-		for i := range 40 {
+		for i := range 90 {
 			csv += string(rune('1'+i%9)) + zeros + "," + []string{"<i>a</i>,no", "b,yes"}[i%2] + "\n"
 		}
 		return "dose,kind,ill\n" + csv

@@ -54,7 +54,7 @@ func TestFileDroppedWhileLoadingOpensPreview(t *testing.T) {
 func TestGuestFileDroppedWhileLoadingIsPredicted(t *testing.T) {
 	p := open(t, startNodes(t, dataset.Iris(), 1)[0].URL())
 	p.reloadAndHold("/card?told")
-	p.drop("petal_length,petal_width\n1.4,0.2\n5.8,2.2\n")
+	p.drop("sepal_length,sepal_width,petal_length,petal_width\n,,1.4,0.2\n,,5.8,2.2\n")
 	p.eval("release()")
 	p.see("#scored .headline", "2 rows")
 	p.clean()
@@ -64,7 +64,7 @@ func TestGuestFileDroppedWhileLoadingIsPredicted(t *testing.T) {
 func TestDropWorksWithoutDragoverEvent(t *testing.T) {
 	p := open(t, startNodes(t, dataset.Iris(), 1)[0].URL())
 	p.ready()
-	path := p.file("petal_length,petal_width\n1.4,0.2\n5.8,2.2\n")
+	path := p.file("sepal_length,sepal_width,petal_length,petal_width\n,,1.4,0.2\n,,5.8,2.2\n")
 	p.drag(input.DispatchDragEventTypeDragEnter, 10, 10, path)
 	p.drag(input.DispatchDragEventTypeDrop, 640, 400, path)
 	p.see("#scored .headline", "2 rows")

@@ -17,16 +17,16 @@ import (
 // The node reads the file for the page, so it may have a title, decimal commas and a total below it.
 func TestExcelStyleCSVIsPredictedInItsFormat(t *testing.T) {
 	var csv strings.Builder
-	csv.WriteString("\ufeffFlowers of May;;\r\nplant;petal_length;petal_width\r\n")
+	csv.WriteString("\ufeffFlowers of May;;;;\r\nplant;sepal_length;sepal_width;petal_length;petal_width\r\n")
 	for i := range 40 {
-		fmt.Fprintf(&csv, "no. %d;%d,5;0,%d\r\n", i, 1+i%5, 2+i%5)
+		fmt.Fprintf(&csv, "no. %d;;;%d,5;0,%d\r\n", i, 1+i%5, 2+i%5)
 	}
-	csv.WriteString("Total;140;\r\n")
+	csv.WriteString("Total;;;140;\r\n")
 	p := open(t, startNodes(t, dataset.Iris(), 2)[0].WebUILink())
 	p.drop(csv.String())
 	p.see("#scored .headline", "40 rows: ")
 	p.wait(`/^1setosa\d+%.*no. 01,50,2$/.test(document.querySelector("#first-rows tbody tr").textContent)`)
-	if answers := p.download("#scored a", "rows-answers.csv"); !strings.HasPrefix(answers, "\ufeffplant;petal_length;petal_width;prediction;") || !strings.Contains(answers, "no. 0;1,5;0,2;setosa;") {
+	if answers := p.download("#scored a", "rows-answers.csv"); !strings.HasPrefix(answers, "\ufeffplant;sepal_length;sepal_width;petal_length;petal_width;prediction;") || !strings.Contains(answers, "no. 0;;;1,5;0,2;setosa;") {
 		t.Errorf("the answers are %.200s", answers)
 	}
 	p.clean()
@@ -48,7 +48,7 @@ func TestDownloadSpellsIrisAsTheOwnTable(t *testing.T) {
 	own := dataset.Iris()
 	own.Spelling.Classes = map[string]string{"setosa": "Iris-setosa"}
 	p := open(t, startNodes(t, own, 1)[0].WebUILink())
-	p.drop("petal_length,petal_width\n1.4,0.2\n")
+	p.drop("sepal_length,sepal_width,petal_length,petal_width\n,,1.4,0.2\n")
 	p.see("#first-rows tbody tr", "Iris-setosa")
 	if answers := p.download("#scored a", "rows-answers.csv"); !strings.Contains(answers, "1.4,0.2,Iris-setosa,") {
 		t.Errorf("the answers are %.200s", answers)
@@ -58,7 +58,7 @@ func TestDownloadSpellsIrisAsTheOwnTable(t *testing.T) {
 
 func TestBatchShowsMissingFeaturesAndUncertainRows(t *testing.T) {
 	p := open(t, flowers(t)[0].WebUILink())
-	p.drop("plant,petal_length,petal_width\n" + strings.Repeat("small,1.4,0.2\n", 5001) + "between,4.9,1.65\n") // the last row goes into a second request
+	p.drop("plant,sepal_length,sepal_width,petal_length,petal_width\n" + strings.Repeat("small,,,1.4,0.2\n", 5001) + "between,,,4.9,1.65\n") // the last row goes into a second request
 	p.see("#scored .headline", "5,001 confident, 1 to check")
 	p.see("#scored .warn", "sepal_length and sepal_width")
 	p.seeNoFlag()
@@ -67,7 +67,7 @@ func TestBatchShowsMissingFeaturesAndUncertainRows(t *testing.T) {
 	p.wait(`document.querySelectorAll("#first-rows tbody tr").length === 10`)
 
 	// These columns are named like the output's, and the least confident row comes after ten other doubts.
-	p.drop("petal_length,petal_width,prediction,agreement\n" + strings.Repeat("4.9,1.65,old,0\n", 11) + "1e9,1e9,last,0\n")
+	p.drop("sepal_length,sepal_width,petal_length,petal_width,prediction,agreement\n" + strings.Repeat(",,4.9,1.65,old,0\n", 11) + ",,1e9,1e9,last,0\n")
 	p.see("#scored .headline", "12 to check")
 	p.wait(`/^1v[a-z]+\d+%.*old0$/.test(document.querySelector("#first-rows tbody tr").textContent)`)
 	p.see("#doubts tbody tr", "12no prediction–nobody voted")

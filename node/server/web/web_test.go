@@ -193,9 +193,9 @@ func TestUnneededVoteKeepsPredictionConfident(t *testing.T) {
 func TestLargeCSVIsPredictedCompletely(t *testing.T) {
 	const rows = 6000 // more than one question has
 	var csv strings.Builder
-	csv.WriteString("plant,petal_length,petal_width\n")
+	csv.WriteString("plant,sepal_length,sepal_width,petal_length,petal_width\n")
 	for i := range rows {
-		fmt.Fprintf(&csv, "\"no. %d,\n left,\n below\",%.1f,%.1f\n", i, 1+float64(i%60)/10, 0.1+float64(i%25)/10)
+		fmt.Fprintf(&csv, "\"no. %d,\n left,\n below\",,,%.1f,%.1f\n", i, 1+float64(i%60)/10, 0.1+float64(i%25)/10)
 	}
 	p := open(t, startNodes(t, dataset.Iris(), 3)[0].URL())
 	p.drop(csv.String())
