@@ -30,6 +30,8 @@ type spec struct {
 	isPreview bool                // only a privacy report is made, and nothing is saved
 	running   *plan               // the plan whose model is reused, if any
 
+	agreedColumns []string // see settings.Scope.Columns
+
 	unanswered time.Duration // how long followTeam has waited in vain
 }
 

@@ -290,3 +290,20 @@ func TestSendRowsRefusesATableThatHasLostRows(t *testing.T) {
 		bo.wantGot(13579, 100, 0)
 	})
 }
+
+func TestOnlyTheColumnsThatTheConsentNamedAreSent(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana, bo := newPerson(t, "ana"), newWitness(t, "bo")
+		withoutDose := append([]string{"pulse,age,ill"}, dosed(13579)[1:]...)
+		ana.serve(ana.write("t.csv", withoutDose), "--model=tree", "--send-rows", "--join", bo.link().String())
+		ana.shows("These columns leave: pulse, age.")
+		ana.Stop()
+		ana.write("t.csv", dosed(13579))
+		for range 2 {
+			ana.serve().shows("These columns leave: age.")
+			bo.wantGot(13579, 0, 0)
+		}
+		ana.want(200, "", "PATCH /settings", `{"send-rows":true}`)
+		bo.wantGot(13579, 120, 0)
+	})
+}

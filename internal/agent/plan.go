@@ -114,6 +114,7 @@ func (h *runner) finishPlan(ctx context.Context, p *plan, out *Host, own draft, 
 	p.Record = d.Record.WithScopes(d.Record.Scopes().ForTask(task))
 	wanted.Lend = d.Settings.Lend
 	wanted.SendRows = d.Settings.SendRows
+	wanted.agreedColumns = p.Record.Scopes()[settings.SendRows].Columns
 	if len(d.Settings.Join) > 0 && settings.ReadBeforeJoin(h.folder).Task.Differs(task) { // the file was overwritten
 		own.AvoidsOldTeam = true
 	}
@@ -123,6 +124,7 @@ func (h *runner) finishPlan(ctx context.Context, p *plan, out *Host, own draft, 
 	out.note(&own, own.fewCentroidsNote(wanted.Groups)...)
 	out.showContest(own.HiddenTest, own.Here)
 	p.config = h.assemble(own, p.Settings)
+	p.Record = p.Record.WithScopes(p.Record.Scopes().ForColumns(p.config.SentColumns()))
 	p.config.HiddenTest.Gate = hiddentest.NewGate()
 	if own.Table != nil {
 		p.label = own.Table.AnswerName

@@ -9,6 +9,7 @@ import (
 	"caucus/internal/phrase"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
+	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
 	"caucus/node/scoring/sample"
@@ -57,10 +58,12 @@ func (h *Host) applySendRows(ctx context.Context, d *draft, wanted spec) error {
 		return nil
 	}
 	err := d.checkSendRows(ctx, wanted)
-	var copies []string
+	var copies, added []string
 	if err == nil {
 		copies = d.copiesOfTarget()
 		d.Withheld = append(d.Withheld, copies...)
+		added = d.columnsBeyond(wanted.agreedColumns)
+		d.Withheld = append(d.Withheld, added...)
 		err = d.checkBudget(wanted)
 	}
 	spent, isSpent := errors.AsType[sample.SpentError](err)
@@ -69,6 +72,10 @@ func (h *Host) applySendRows(ctx context.Context, d *draft, wanted spec) error {
 		d.SendsRows = true
 		if copies != nil {
 			h.note(d, "the rows that you send lack the columns that give away the target: "+phrase.Names(copies))
+		}
+		if added != nil {
+			const text = "the rows that you send lack the columns that your consent did not name: %s. To include them, set --send-rows again"
+			h.note(d, fmt.Sprintf(text, phrase.Names(added)))
 		}
 	case isSpent && wanted.given.Source(settings.SendRows) == settings.FromSet:
 		return budgetQuestion{d.budget(), spent, d.SampleDisclosure()}
@@ -80,6 +87,23 @@ func (h *Host) applySendRows(ctx context.Context, d *draft, wanted spec) error {
 		h.note(d, fmt.Sprintf("no rows are sent: %v", err))
 	}
 	return nil
+}
+
+// columnsBeyond returns the columns that would leave although a consent has not named them. A new consent names all.
+func (d *draft) columnsBeyond(agreed []string) (added []string) {
+	if agreed == nil {
+		return nil
+	}
+	isAgreed := map[string]bool{}
+	for _, name := range agreed {
+		isAgreed[ml.ColumnKey(name)] = true
+	}
+	for _, name := range d.SentColumns() {
+		if !isAgreed[ml.ColumnKey(name)] {
+			added = append(added, name)
+		}
+	}
+	return added
 }
 
 // copiesOfTarget returns the features from which the target can be read.

@@ -16,6 +16,8 @@ type Scope struct {
 	Team  string `json:"team,omitempty"`  // a cluster.TeamTag
 	Links string `json:"links,omitempty"` // in place of Team, until the node has followed the links with this digest
 	Task  Task   `json:"task,omitzero"`
+
+	Columns []string `json:"columns,omitzero"` // those that SendRows may send; nil until the node has read its table
 }
 
 // PendingScope returns the scope of a consent for the team that links lead to. Without links, that is the node's own.
@@ -63,7 +65,8 @@ func (r Record) Rescoped(before *Last, c Change, now Settings) Record {
 		case given.Has(k), isNewInFile, k == Answers && beginsToLend:
 			scope = pending
 		case now.Admin: // only a node without teammates can found a team, so that is its own with a new link
-			scope = Scope{Links: pending.Links, Task: scope.Task}
+			scope.Team = ""
+			scope.Links = pending.Links
 		case scope.IsPending() && followsLinks && scope.Links != pending.Links:
 			scope.Links = ""
 		case scope.Task.Target == "":
@@ -79,7 +82,9 @@ func (s Scopes) ForTeam(team string) Scopes {
 	bound := maps.Clone(s)
 	for k, scope := range s {
 		if scope.IsPending() {
-			bound[k] = Scope{Team: team, Task: scope.Task}
+			scope.Team = team
+			scope.Links = ""
+			bound[k] = scope
 		}
 	}
 	return bound
@@ -93,6 +98,16 @@ func (s Scopes) ForTask(task Task) Scopes {
 			scope.Task = task
 			bound[k] = scope
 		}
+	}
+	return bound
+}
+
+// ForColumns returns s with the columns of SendRows, unless it has them already or they are nil.
+func (s Scopes) ForColumns(columns []string) Scopes {
+	bound := maps.Clone(s)
+	if scope, isGiven := s[SendRows]; isGiven && scope.Columns == nil {
+		scope.Columns = columns
+		bound[SendRows] = scope
 	}
 	return bound
 }
