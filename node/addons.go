@@ -118,7 +118,12 @@ func (c Config) scoringConfig(heldOut *heldout.Votes, labelled *labels.Store, te
 		For:      c.For,
 		Here:     c.Here,
 		InClass:  test.Offered != nil || test.Taken != nil,
-		Sending:  scoring.Sending{IsOn: c.SendsRows, Withheld: c.withheldFeatures(), Wait: c.HiddenTest.Gate.Wait},
+		Sending: scoring.Sending{
+			IsOn:       c.SendsRows,
+			Withheld:   c.withheldFeatures(),
+			Wait:       c.HiddenTest.Gate.Wait,
+			IsOutdated: c.IsTableOutdated,
+		},
 	}
 	if test.Test != nil {
 		config.Test = test

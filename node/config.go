@@ -83,10 +83,12 @@ type Config struct {
 	// none).
 	RestartCommand func(setting, value string) string
 
-	PersonCounts  []map[string]int // see ml.Card.CountingPersons; nil if each row counts
-	Persons       ml.Persons
-	ServerURL     string // where an external model runs; the node leaves its port free
-	AvoidsOldTeam bool   // see cluster.Config
+	PersonCounts []map[string]int // see ml.Card.CountingPersons; nil if each row counts
+	Persons      ml.Persons
+
+	IsTableOutdated func() bool // reports whether Table's file has changed since it was read; may be nil
+	ServerURL       string      // where an external model runs; the node leaves its port free
+	AvoidsOldTeam   bool        // see cluster.Config
 
 	Audience     Audience              // the teams that may get LentFile, sent rows and a handed-out table
 	OnTeamChange func(context.Context) // is called when the team has become known, or is no longer that of Audience; may be nil

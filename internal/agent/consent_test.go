@@ -307,3 +307,24 @@ func TestOnlyTheColumnsThatTheConsentNamedAreSent(t *testing.T) {
 		bo.wantGot(13579, 120, 0)
 	})
 }
+
+func TestRowsThatWereDeletedFromTheFileDoNotLeave(t *testing.T) {
+	rest := append(dosed(13579)[:1], dosed(13579)[41:]...)
+	simulation.RunCase(t, "after a pause", func(t *simulation.T) {
+		ana, bo := sharer(t, "--send-rows", "--here")
+		ana.write("t.csv", rest)
+		ana.want(400, "has changed", "PATCH /settings", `{"here":false}`)
+		bo.wantGot(13579, 0, 0)
+		ana.serve("--here=false")
+		bo.wantGot(13579, 80, 0)
+	})
+	simulation.RunCase(t, "for a later member", func(t *simulation.T) {
+		ana, bo := sharer(t, "--send-rows")
+		bo.wantGot(13579, 120, 0)
+		ana.write("t.csv", rest)
+		cy := newWitness(t, "cy", "--join", ana.link().String())
+		cy.wantGot(13579, 0, 0)
+		ana.serve()
+		cy.wantGot(13579, 80, 0)
+	})
+}

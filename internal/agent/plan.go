@@ -125,6 +125,9 @@ func (h *runner) finishPlan(ctx context.Context, p *plan, out *Host, own draft, 
 	out.showContest(own.HiddenTest, own.Here)
 	p.config = h.assemble(own, p.Settings)
 	p.Record = p.Record.WithScopes(p.Record.Scopes().ForColumns(p.config.SentColumns()))
+	digests := p.loaded.digests
+	data := p.Settings.Only(settings.Data)
+	p.config.IsTableOutdated = func() bool { return digests.HasChanged(data) }
 	p.config.HiddenTest.Gate = hiddentest.NewGate()
 	if own.Table != nil {
 		p.label = own.Table.AnswerName

@@ -26,9 +26,10 @@ func (p *plan) suffices(d resume.Decision) bool {
 			others = others.Without(k)
 		}
 	}
-	// Once teammates get the rows of a test, these must be checked against the table and earlier tests.
-	sharesTest := d.Settings.Test != "" && p.Settings.Here && !d.Settings.Here
-	return !d.Change.Typed.IsEmpty() && others.IsEmpty() && !sharesTest
+	// Before teammates get rows, these must still be in their file. A test's are also checked against earlier tests.
+	hasRowsToSend := d.Settings.Test != "" || d.Settings.SendRows
+	beginsToSend := hasRowsToSend && p.Settings.Here && !d.Settings.Here
+	return !d.Change.Typed.IsEmpty() && others.IsEmpty() && !beginsToSend
 }
 
 // reweighted returns a running configuration with the weighting of another.

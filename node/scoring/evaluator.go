@@ -65,7 +65,8 @@ type Evaluator struct {
 	last         atomic.Pointer[validation.Result]
 
 	sample        []int                 // see sampleFor
-	sampleErr     error                 // why there is no sample
+	sampleErr     error                 // why there is no sample, or none for further members
+	recipients    []identity.ID         // the members that may get the sample; see admitRecipients
 	heldOutSample map[int]ml.Prediction // cache of holdOut, by table row
 
 	waiting   atomic.Int32 // number of callers that wait for the validation; see SkipDebounce

@@ -2,8 +2,10 @@ package scoring
 
 import (
 	"context"
+	"errors"
 	"slices"
 
+	"caucus/cluster/identity"
 	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/ml/table"
@@ -22,7 +24,11 @@ type Sending struct {
 	IsOn     bool                            // --send-rows
 	Withheld []string                        // the features that stay blank, such as ids
 	Wait     func(done <-chan struct{}) bool // reports whether the setting was saved, once that is known
+
+	IsOutdated func() bool // reports whether the table's file has changed since it was read; may be nil
 }
+
+var errOutdated = errors.New("the table's file has changed or moved since the node read it. Restart the node")
 
 // canSend reports whether --send-rows has an effect. Only out-of-fold votes show how this node's model does on its rows.
 func (e *Evaluator) canSend(v *team.View) bool {
@@ -49,13 +55,32 @@ func (e *Evaluator) sampleFor(ctx context.Context, v *team.View) []int {
 	if !isNeeded || !maySend || !e.Sending.Wait(ctx.Done()) {
 		return nil
 	}
-	if e.sample == nil {
+	e.admitRecipients(v)
+	if e.sample == nil && e.recipients != nil {
 		budget := sample.Budget{Folder: e.team.Folder, Target: e.Table.Target}
 		if e.sample, e.sampleErr = budget.Take(sample.KeysOf(e.Table)); e.sampleErr != nil {
 			e.team.Log.Warn("no rows are sent", "error", e.sampleErr)
 		}
 	}
 	return e.sample
+}
+
+// admitRecipients adds the members that need the sample, unless rows may have been deleted from the file meanwhile.
+func (e *Evaluator) admitRecipients(v *team.View) {
+	var added []identity.ID
+	for _, m := range v.Voters {
+		if validation.NeedsSample(v, m) && !slices.Contains(e.recipients, m.ID) {
+			added = append(added, m.ID)
+		}
+	}
+	switch {
+	case added == nil:
+	case e.Sending.IsOutdated == nil || !e.Sending.IsOutdated():
+		e.recipients = append(e.recipients, added...)
+	case e.sampleErr != errOutdated:
+		e.sampleErr = errOutdated
+		e.team.Log.Warn("further members get no rows", "error", e.sampleErr)
+	}
 }
 
 // askSample sends the sample to the teammates that need it, and adds their votes to those on the table rows inTable,
@@ -125,8 +150,9 @@ func (e *Evaluator) sampleQuery(v *team.View, rows []int) collect.Query {
 		q.Values = append(q.Values, values)
 		q.Keys = append(q.Keys, collect.Hash(values))
 	}
+	recipients := e.recipients // the query may outlast this evaluation
 	q.VoteSources = func(m *team.Member) []*team.Member {
-		if !validation.NeedsSample(v, m) {
+		if !validation.NeedsSample(v, m) || !slices.Contains(recipients, m.ID) {
 			return nil
 		}
 		return []*team.Member{m.VotingWith(nil)}

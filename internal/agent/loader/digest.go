@@ -65,6 +65,14 @@ func (before Digests) CheckUnchanged(now Digests) error {
 	return nil
 }
 
+// HasChanged reports whether a file that s names has other content than when it was read. A pipe has not.
+func (before Digests) HasChanged(s settings.Settings) bool {
+	return slices.ContainsFunc(s.Files(), func(path string) bool {
+		old, wasRead := before[path]
+		return wasRead && old != isPipe && old != digestOf(path)
+	})
+}
+
 // digestOf hashes a file's content, or a folder's listing. It ignores errors, which reading the data reports.
 func digestOf(path string) string {
 	info, err := os.Stat(path)
