@@ -21,6 +21,7 @@ import (
 	"caucus/node/export"
 	"caucus/node/input"
 	"caucus/node/scoring/heldout"
+	"caucus/node/scoring/sample"
 )
 
 // A Parent is a program, such as a notebook, that starts a node. The first fields say which lines of JSON it writes to
@@ -102,7 +103,7 @@ func (p fromParent) table(card ml.Card, drop []string, person string) (*dataset.
 	if len(p.answers) != len(p.rows) {
 		return nil, fmt.Errorf("there are %d rows, but %d target values", len(p.rows), len(p.answers))
 	}
-	o := dataset.Options{Label: cmp.Or(card.Target, "the answer"), As: dataset.Classification, Drop: drop, Layout: tablefile.Layout{Clean: true}}
+	o := dataset.Options{Label: cmp.Or(card.Target, sample.UnnamedTarget), As: dataset.Classification, Drop: drop, Layout: tablefile.Layout{Clean: true}}
 	if dataset.IsNoPersons(person) && p.persons == nil {
 		o.Person = person
 	}

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"regexp"
 	"time"
 
 	"github.com/gofrs/flock"
@@ -37,7 +38,7 @@ type record struct {
 type list struct {
 	Keys
 	Drawn int `json:"drawn"` // how many; imported samples may lack the keys of some
-	Limit int `json:"limit"` // where the current budget ends
+	Limit int `json:"limit"` // the record.total at which the current budget ends
 }
 
 func (r *record) listOf(target string) *list {
@@ -46,6 +47,27 @@ func (r *record) listOf(target string) *list {
 		r.Lists[key] = &list{Limit: MaxRows}
 	}
 	return r.Lists[key]
+}
+
+// UnnamedTarget stands in for the name of a target that has none.
+const UnnamedTarget = "the answer"
+
+// positionalName matches the key of no name, and of a column in a file without a header.
+var positionalName = regexp.MustCompile(`^(column\d+)?$`)
+
+func isUnnamed(key string) bool {
+	return key == ml.ColumnKey(UnnamedTarget) || positionalName.MatchString(key)
+}
+
+// total returns how many rows may have left for a target. One without a name may be any other.
+func (r *record) total(target string) (rows int) {
+	own := ml.ColumnKey(target)
+	for key, l := range r.Lists {
+		if key == own || isUnnamed(key) || isUnnamed(own) {
+			rows += l.Drawn
+		}
+	}
+	return rows
 }
 
 func (l *list) add(keys Keys, row int) {

@@ -78,8 +78,7 @@ func (b Budget) Check(keys Keys) error {
 // Renew opens a new budget in place of the current one. Call it only with the user's consent.
 func (b Budget) Renew() error {
 	return update(b.Folder, func(r *record) error {
-		l := r.listOf(b.Target)
-		l.Limit = l.Drawn + MaxRows
+		r.listOf(b.Target).Limit = r.total(b.Target) + MaxRows
 		return nil
 	})
 }
@@ -90,9 +89,10 @@ func (r *record) draw(target string, keys Keys) ([]int, error) {
 	rows := r.find(keys)
 	rows = rows[:min(len(rows), MaxRows)]
 	isChosen := rowmatch.Count(rows)
-	total := l.Drawn
+	total := r.total(target)
+	size := min(MaxRows, len(rows)+l.Limit-total)
 	for _, row := range r.shuffle(len(keys.Cells)) {
-		if len(rows) == MaxRows || l.Drawn >= l.Limit {
+		if len(rows) >= size {
 			break
 		}
 		if isChosen[row] == 0 {
