@@ -81,3 +81,18 @@ func TestDamagedListOfSentRowsStopsSending(t *testing.T) {
 		ana.wantRowsSent(1000)
 	})
 }
+
+func TestBudgetThatCutsTheSampleIsOfferedAnew(t *testing.T) {
+	const on = `{"send-rows":true}`
+	simulation.Run(t, func(t *simulation.T) {
+		ana, bo := newPerson(t, "ana"), newPerson(t, "bo")
+		bo.serve(bo.ward(50_000, 200), "--model=linear")
+		ana.serve(ana.ward(0, 900), "--model=linear", "--send-rows", "--join", bo.link().String()).wantRowsSent(900)
+		ana.Stop()
+		ana.serve(ana.ward(2000, 900)).shows("only 100 rows are sent")
+		ana.wantRowsSent(1000)
+		ana.want(409, "1,000 rows have left", "PATCH /settings", on)
+		ana.want(200, "", "PATCH /settings?confirm=true", on)
+		ana.wantRowsSent(1900) // the 100 go again
+	})
+}

@@ -67,9 +67,16 @@ func (h *Host) applySendRows(ctx context.Context, d *draft, wanted spec) error {
 		err = d.checkBudget(wanted)
 	}
 	spent, isSpent := errors.AsType[sample.SpentError](err)
+	cut, isCut := errors.AsType[sample.CutError](err)
+	const toRenew = "To allow more, turn the setting on again while the node runs"
 	switch {
-	case err == nil:
+	case isSpent && wanted.given.Source(settings.SendRows) == settings.FromSet:
+		return budgetQuestion{d.budget(), spent, d.SampleDisclosure()}
+	case err == nil, isCut:
 		d.SendsRows = true
+		if isCut {
+			h.note(d, fmt.Sprintf("only %s are sent: %v. %s", ml.CountRows(cut.Rows), err, toRenew))
+		}
 		if copies != nil {
 			h.note(d, "the rows that you send lack the columns that give away the target: "+phrase.Names(copies))
 		}
@@ -77,10 +84,8 @@ func (h *Host) applySendRows(ctx context.Context, d *draft, wanted spec) error {
 			const text = "the rows that you send lack the columns that your consent did not name: %s. To include them, set --send-rows again"
 			h.note(d, fmt.Sprintf(text, phrase.Names(added)))
 		}
-	case isSpent && wanted.given.Source(settings.SendRows) == settings.FromSet:
-		return budgetQuestion{d.budget(), spent, d.SampleDisclosure()}
 	case isSpent:
-		h.note(d, fmt.Sprintf("no rows are sent: %v. To allow more, turn the setting on again while the node runs", err))
+		h.note(d, fmt.Sprintf("no rows are sent: %v. %s", err, toRenew))
 	case wanted.given.Has(settings.SendRows):
 		return terminal.UsageError("your rows cannot be sent: %w (--send-rows)", err)
 	default:
@@ -115,7 +120,7 @@ func (d *draft) copiesOfTarget() []string {
 	return d.Table.CopiesOfTarget(withRanges)
 }
 
-// checkBudget returns why the user's list of sent rows allows no sample of d's table.
+// checkBudget returns why the user's list of sent rows allows no sample of d's table, or only a part of one.
 func (d *draft) checkBudget(wanted spec) error {
 	if wanted.isPreview || d.Folder == nil { // a report shows the most that could leave
 		return nil

@@ -47,6 +47,14 @@ func (e SpentError) Error() string {
 	return fmt.Sprintf("up to %s have left so far for this target, and too few of them match this table", ml.CountRows(e.Total))
 }
 
+// A CutError says that the budget allows a sample, but under three quarters of a whole one.
+type CutError struct {
+	SpentError
+	Rows int // in that sample
+}
+
+func (e CutError) Unwrap() error { return e.SpentError }
+
 // A Budget limits the rows that leave a user's nodes for one target.
 type Budget struct {
 	Folder *state.Folder // of any of these nodes
@@ -66,11 +74,16 @@ func (b Budget) Take(keys Keys) (rows []int, _ error) {
 	return rows, nil
 }
 
-// Check returns the error that Take would, unless that concerns writing. It saves nothing.
+// Check returns the error that Take would, unless that concerns writing, or else a CutError. It saves nothing.
 func (b Budget) Check(keys Keys) error {
 	r, err := read(b.Folder)
-	if err == nil {
-		_, err = r.draw(b.Target, keys)
+	if err != nil {
+		return err
+	}
+	spent := SpentError{Total: r.total(b.Target)}
+	rows, err := r.draw(b.Target, keys)
+	if err == nil && 4*len(rows) < 3*min(len(keys.Cells), MaxRows) {
+		return CutError{SpentError: spent, Rows: len(rows)}
 	}
 	return err
 }
