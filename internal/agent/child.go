@@ -188,7 +188,8 @@ func (n *notebook) complete(p *plan, out *Host) {
 		p.warnings = append(p.warnings, n.droppedByOthersNote(p)...)
 	}
 	if n.parent.rows == nil || n.hasStarted { // at the start, a parent that sends rows says that itself
-		out.showWhatLeaves(p.config)
+		out.showConsents(p.config)
+		out.showMailedAndRare(p.config)
 	}
 	if n.parent.rows != nil {
 		p.printed = append(p.printed, p.warnings...)

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -326,5 +327,16 @@ func TestRowsThatWereDeletedFromTheFileDoNotLeave(t *testing.T) {
 		cy.wantGot(13579, 0, 0)
 		ana.serve()
 		cy.wantGot(13579, 80, 0)
+	})
+}
+
+func TestStartSaysThatDataLeaveOnlyIfTheConsentOutlastsItsJoin(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana, bo := sharer(t, "--lend", "--send-rows")
+		ana.serve("--join", bo.link().String()).shows("These columns leave")
+		ana.serve("--join", newWitness(t, "cy").link().String()).shows("was for another team")
+		if text := ana.Terminal(); strings.Contains(text, "These columns leave") || strings.Contains(text, "get a copy") {
+			t.Errorf("nothing leaves, but the start says:\n%s", text)
+		}
 	})
 }

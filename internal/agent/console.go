@@ -35,7 +35,11 @@ func (h *console) complete(p *plan, out *Host) {
 	p.config.DisplayName = p.Record.Name // pin the name, so that rolling back to this plan also undoes a rename
 	p.config.RestartCommand = h.selected.RestartCommand(p.Record.Name)
 	h.selected.WarnOfUndropped(out.Terminal, p.Decision, p.config.Model.Card())
-	out.showWhatLeaves(p.config)
+	p.awaitsTeam = p.mayLapse()
+	if !p.awaitsTeam {
+		out.showConsents(p.config)
+	}
+	out.showMailedAndRare(p.config)
 }
 
 func (h *console) record(p *plan, card ml.Card) settings.Record {
@@ -53,6 +57,10 @@ func (h *console) await(ctx context.Context) (*change, error) {
 // only if it is new.
 func (h *console) announce(context.Context) error {
 	n, config := h.node, h.plan.config
+	if h.plan.awaitsTeam {
+		h.plan.awaitsTeam = false
+		h.showConsents(config)
+	}
 	if h.name != n.Name() {
 		h.name = n.Name()
 		h.Terminal.Println(terminal.Clean(h.name) + " runs until you press Ctrl-C.")

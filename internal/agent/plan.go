@@ -29,6 +29,8 @@ type plan struct {
 
 	loaded   loaded
 	isReused bool // loaded comes from the plan before this one
+
+	awaitsTeam bool // what the consents share is printed only after the join, which may end them
 }
 
 // loaded is the part of a plan that comes from files. It shares the model and the table with the plan's configuration.
@@ -48,6 +50,12 @@ func (p *plan) keep(n note.Note, strip func(string) string) {
 	} else {
 		p.printed = append(p.printed, n.String())
 	}
+}
+
+// mayLapse reports whether the node follows links while it has a consent for the team that it is in.
+func (p *plan) mayLapse() bool {
+	audience := audienceOf(p.Record.Scopes())
+	return len(p.config.Join) > 0 && len(audience.Lend)+len(audience.SendRows) > 0
 }
 
 func (p *plan) hasFlowers() bool { return p.Settings.HasFlowers() && p.config.HiddenTest.Taken == nil }

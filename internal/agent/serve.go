@@ -104,8 +104,8 @@ func (h *Host) serve(ctx context.Context, c Command, given node.Config) error {
 	return r.run(ctx, d)
 }
 
-// showWhatLeaves tells the user whether teammates get rows or a copy of the model, and which rare labels they will see.
-func (h *Host) showWhatLeaves(config node.Config) {
+// showConsents tells the user whether teammates get rows or a copy of the model.
+func (h *Host) showConsents(config node.Config) {
 	couldLend := ml.IsBuiltIn(config.Model) && ml.PropertiesOf(config.Model).Lendable
 	switch {
 	case config.NotLent != nil:
@@ -124,6 +124,10 @@ func (h *Host) showWhatLeaves(config node.Config) {
 	if config.SendsRows {
 		h.Terminal.Say("Note: %s %s", config.SampleDisclosure(), advice.StopSending)
 	}
+}
+
+// showMailedAndRare names the members from files, and the rare labels that teammates will see.
+func (h *Host) showMailedAndRare(config node.Config) {
 	var names []string
 	for _, member := range config.Mailed {
 		if !slices.Contains(names, member.Name) {
