@@ -18,6 +18,7 @@ import (
 	"caucus/node/addon/uploads"
 	"caucus/node/api"
 	"caucus/node/names"
+	"caucus/node/privacy"
 	"caucus/node/scoring"
 	"caucus/node/scoring/heldout"
 	"caucus/node/server"
@@ -86,6 +87,7 @@ func (c Config) labelsConfig() labels.Config {
 	config := labels.Config{
 		From:        c.LabelsFrom,
 		Drop:        slices.Clone(c.Drop),
+		Persons:     c.personColumns(),
 		FormerNames: c.FormerNames(),
 		Here:        c.Here,
 		KeepsTest:   c.keepsTest(),
@@ -101,6 +103,18 @@ func (c Config) labelsConfig() labels.Config {
 	return config
 }
 
+// personColumns returns the stated or recognised person column, and the features that identify persons.
+func (c Config) personColumns() (p privacy.PersonColumns) {
+	p.Names = append(slices.Clone(c.Persons.Features), c.Person)
+	if t := c.Table; t != nil {
+		p.Names = slices.Concat(p.Names, t.Identifying, []string{t.PersonsFrom()})
+		isPerson := func(name string) bool { return ml.FindName(p.Names, name) >= 0 }
+		p.Others = slices.DeleteFunc(ml.Names(t.Columns), isPerson)
+	}
+	p.Names = slices.DeleteFunc(p.Names, func(name string) bool { return name == "" })
+	return p
+}
+
 func (c Config) lendConfig(heldOut *heldout.Votes) lend.Config {
 	return lend.Config{
 		File: c.LentFile, Refusal: c.NotLent, MaySend: c.HiddenTest.Gate.Wait,
@@ -114,6 +128,7 @@ func (c Config) scoringConfig(heldOut *heldout.Votes, labelled *labels.Store, te
 		HeldOut:  heldOut,
 		File:     c.File,
 		Labelled: labelled.TrainingRows,
+		IsPerson: c.personColumns().Has,
 		Credits:  c.lendsModel() && ml.PropertiesOf(c.Model).InProcess,
 		For:      c.For,
 		Here:     c.Here,

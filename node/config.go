@@ -86,6 +86,7 @@ type Config struct {
 	PersonCounts []map[string]int // see ml.Card.CountingPersons; nil if each row counts
 	Persons      ml.Persons
 
+	Person          string      // the stated person column, if any; Table may lack it
 	IsTableOutdated func() bool // reports whether Table's file has changed since it was read; may be nil
 	ServerURL       string      // where an external model runs; the node leaves its port free
 	AvoidsOldTeam   bool        // see cluster.Config

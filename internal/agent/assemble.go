@@ -14,6 +14,7 @@ import (
 	"caucus/internal/terminal"
 	"caucus/ml"
 	"caucus/ml/centroids"
+	"caucus/ml/dataset"
 	"caucus/ml/table"
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
@@ -99,6 +100,9 @@ func (h *Host) assemble(d draft, wanted settings.Settings) node.Config {
 	d.Events, d.DrainTimeout, d.MetricsToken = h.events, h.service.DrainTimeout, h.metricsToken
 	d.Stop = h.stop
 	d.Params = wanted.Params
+	if !dataset.IsNoPersons(wanted.Person) {
+		d.Person = wanted.Person
+	}
 	d.MinRows, d.Version, d.Drop = wanted.Groups, h.Version, wanted.Drop
 	if d.Table != nil {
 		d.Drop = slices.Concat(d.Table.Dropped, d.Table.NotDropped) // use the file's spelling of the column names

@@ -230,3 +230,43 @@ func TestAHeaderlessTableKeepsItsLabelledRows(t *testing.T) {
 		ana.eventually("GET /weights", `"labels":1,.*"correct":1`)
 	})
 }
+
+// visitsWith returns the visits of 40 patients, with further columns.
+func visitsWith(header string, cells func(visit int) string) []string {
+	lines := []string{header + ",dose,age,ill"}
+	for i, line := range dosed(13579)[1:] {
+		lines = append(lines, cells(i)+","+line)
+	}
+	return lines
+}
+
+func TestLabelledRowsLeaveWithoutPersonsAndWithOnlyTheNamedColumns(t *testing.T) {
+	for name, flags := range map[string][]string{"stated": {"--person=patient_id"}, "recognised": nil} {
+		simulation.RunCase(t, name, func(t *simulation.T) {
+			ana := newPerson(t, "ana")
+			prepare := ana.Prepare
+			ana.Prepare = func(p *simulation.Process, h *agent.Host) {
+				prepare(p, h)
+				p.Record()
+			}
+			own := visitsWith("patient_id", func(i int) string { return fmt.Sprint("P", i%40) })
+			ana.serve(append(flags, ana.write("t.csv", own), "--model=tree")...)
+			const row = `[{"features":{"patient_id":"planted","psych":"calm","dose":3,"age":40},"label":"true"}]`
+			ana.want(200, "", "POST /labels", row)
+			ana.want(200, "now: age, dose.", "GET /labels/share", "")
+			ana.want(200, `"shared":1`, "POST /labels/share", "")
+			ana.Stop()
+			ana.serve()
+
+			cy := newPerson(t, "cy")
+			wider := visitsWith("patient_id,psych", func(i int) string { return fmt.Sprintf("%c,%c", 'a'+i%3, 'u'+i%2) })
+			cy.serve(cy.write("t.csv", wider), "--model=tree", "--labels-from=ana", "--join", ana.link().String())
+			cy.eventually("GET /labels", `"used":1`)
+			ana.wantSent(`"psych":"calm"`, false)
+			ana.want(200, "now: age, dose, psych.", "GET /labels/share", "")
+			ana.want(200, `"shared":1`, "POST /labels/share", "")
+			ana.wantSent(`"psych":"calm"`, true)
+			ana.wantSent("planted", false)
+		})
+	}
+}

@@ -96,7 +96,12 @@ func (e *Evaluator) onLabelled(ctx context.Context, ev *validation.Evidence) {
 	if q.Rows, err = v.Rows(features); err != nil { // this node's model has no labels yet
 		return
 	}
-	votes := e.askLabelled(ctx, v, q, labelled)
+	anonymous := q
+	if anonymous.Rows, err = v.Rows(e.withoutPersons(features)); err != nil {
+		return
+	}
+	votes := e.askLabelled(ctx, v, anonymous, labelled)
+	e.askOwnWithPersons(ctx, v, q, votes)
 	ev.LabelledCount = len(labelled)
 	ev.LabelledColumns = e.givenColumns(input.Rows{Names: q.Names, Values: q.Values[len(others):]})
 	persons := personGroups{table: e.Table, numbers: map[string]int{}}
@@ -113,6 +118,44 @@ func (e *Evaluator) onLabelled(ctx context.Context, ev *validation.Evidence) {
 		}
 	}
 	ev.PersonNotes = persons.notes(note.UngroupedLabelled)
+}
+
+// withoutPersons returns rows in which the columns that identify persons are blank.
+func (e *Evaluator) withoutPersons(rows []api.Features) []api.Features {
+	if e.IsPerson == nil {
+		return rows
+	}
+	isPerson := map[string]bool{}
+	blanked := make([]api.Features, len(rows))
+	for k, row := range rows {
+		blanked[k].ByName = maps.Clone(row.ByName)
+		for name := range row.ByName {
+			if _, isKnown := isPerson[name]; !isKnown {
+				isPerson[name] = e.IsPerson(name)
+			}
+			if isPerson[name] {
+				blanked[k].ByName[name] = ml.Value{}
+			}
+		}
+	}
+	return blanked
+}
+
+// askOwnWithPersons replaces this node's votes with those on the whole rows of q, if its model takes their persons.
+func (e *Evaluator) askOwnWithPersons(ctx context.Context, v *team.View, q collect.Query, votes [][]vote.Ballot) {
+	if e.IsPerson == nil || !slices.ContainsFunc(v.Self.Names.List, e.IsPerson) {
+		return
+	}
+	q.Name = "labelled with persons"
+	q.VoteSources = func(m *team.Member) []*team.Member {
+		if m.ID != v.Self.ID {
+			return nil
+		}
+		return []*team.Member{m.VotingWith(nil)}
+	}
+	for k, ballots := range e.votes.Ask(team.WithContentKind(ctx, api.SentLabelled), v, q) {
+		votes[k][0] = ballots[0]
+	}
 }
 
 // askLabelled returns the votes on labelled rows, whose features and keys are in all. Only models on this machine are

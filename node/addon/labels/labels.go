@@ -20,6 +20,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
 	"caucus/node/input"
+	"caucus/node/privacy"
 	"caucus/node/server"
 	"caucus/node/team"
 )
@@ -43,6 +44,8 @@ type Store struct {
 	audience audience
 	others   map[identity.ID]*owner
 	teachers *team.Named // the nodes that s.from stands for
+
+	withholdsColumns bool // a model uses a column of the shared rows that the consent did not name
 }
 
 // Open loads the labelled rows from a state directory. The node always uses its own, whatever c.From says.
@@ -71,6 +74,8 @@ func Open(folder *state.Folder, c Config, log *slog.Logger) (*Store, error) {
 type Config struct {
 	From []string // whose labels this node uses: "me", "members", names or ids
 	Drop []string // columns to remove from this node's rows
+
+	Persons privacy.PersonColumns // these stay in the rows, to group them, but are never shared
 
 	FormerNames map[string]string // stored ids may hash these column names; see dataset.FormerNames
 

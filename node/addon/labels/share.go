@@ -38,7 +38,7 @@ func (r Row) IsLocal() bool { return r.scope == localScope }
 // Errors of Share.
 var (
 	ErrHere    = errors.New("this node predicts locally, so no labelled row leaves. Turn that off first (--here=false)")
-	ErrChanged = errors.New("your labelled rows have changed since the question, so nothing was shared. Try again")
+	ErrChanged = errors.New("your labelled rows or the team's columns have changed since the question, so nothing was shared. Try again")
 )
 
 // widestScope returns the scope that Share gives a row.
@@ -56,8 +56,16 @@ func (s *Store) sharesTarget(row Packed) bool {
 
 // awaitsConsent reports whether Share would let more of a row leave.
 func (s *Store) awaitsConsent(row Packed) bool {
+	if s.sharesTarget(row) {
+		return s.withholdsColumns
+	}
 	now := s.scopeOf(row)
 	return now != teamScope && now != s.widestScope(row)
+}
+
+// columnsToName returns the columns that members can fetch after Share. The caller must hold s.mu.
+func (s *Store) columnsToName() []string {
+	return s.usedColumns(s.ownWhere(func(row Packed) bool { return s.widestScope(row) == teamScope }))
 }
 
 // ownWhere returns some of this node's rows. The caller must hold s.mu.
@@ -70,7 +78,8 @@ func (s *Store) Consent() api.LabelConsent {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	rows := s.ownWhere(s.awaitsConsent)
-	consent := api.LabelConsent{Version: versionOf(rows)}
+	columns := s.columnsToName()
+	consent := api.LabelConsent{Version: versionOf(rows, columns)}
 	switch {
 	case len(rows) == 0 || s.config.Here:
 	case s.widestScope(rows[0]) == scoringScope:
@@ -79,13 +88,14 @@ func (s *Store) Consent() api.LabelConsent {
 	default:
 		const text = "Present and later members of this team can fetch %s that you have labelled, with the targets, and may keep them. " +
 			"Of the other columns, they get those that a member's model uses, now: %s. Later labels are not included. Share them?"
-		consent.Question = fmt.Sprintf(text, ml.CountRows(len(rows)), plain.Line(strings.Join(s.usedColumns(rows), ", ")))
+		consent.Question = fmt.Sprintf(text, ml.CountRows(len(rows)), plain.Line(strings.Join(columns, ", ")))
 	}
 	return consent
 }
 
-func versionOf(rows []Packed) string {
+func versionOf(rows []Packed, columns []string) string {
 	hash := fnv.New64a()
+	fmt.Fprintf(hash, "%q", columns)
 	for _, row := range rows {
 		fmt.Fprintln(hash, row.key, row.Label)
 	}
@@ -100,13 +110,18 @@ func (s *Store) Share(version string) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if version != "" && version != versionOf(s.ownWhere(s.awaitsConsent)) {
+	asked := s.ownWhere(s.awaitsConsent)
+	columns := s.columnsToName()
+	if version != "" && version != versionOf(asked, columns) {
 		return ErrChanged
+	}
+	if len(asked) == 0 {
+		return nil
 	}
 	if err := s.recoverUndo(); err != nil {
 		return err
 	}
-	if err := s.adoptCurrentTeam(); err != nil {
+	if err := s.setAudience(columns); err != nil {
 		return err
 	}
 	before, err := readRows(s.folder, undoFile, s.log)
@@ -165,7 +180,7 @@ func (s *Store) SetModels(models []input.Names) {
 	}
 }
 
-// usedColumns returns the columns of some rows that a model uses, unless they are dropped. The caller must hold s.mu.
+// usedColumns returns the columns of some rows that a model uses, unless they stay here. The caller must hold s.mu.
 func (s *Store) usedColumns(rows []Packed) []string {
 	all := map[string]bool{}
 	for _, row := range without(rows, s.config.Drop) {
@@ -175,7 +190,7 @@ func (s *Store) usedColumns(rows []Packed) []string {
 	}
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(name string) bool {
 		isUsed := slices.ContainsFunc(s.models, func(features input.Names) bool { return features.Has(name) })
-		return !isUsed || s.encodesDropped(name)
+		return !isUsed || s.encodesDropped(name) || s.config.Persons.Has(name)
 	})
 }
 
@@ -188,13 +203,15 @@ func (s *Store) encodesDropped(name string) bool {
 // takeShared recomputes s.shared. The caller must hold s.mu.
 func (s *Store) takeShared() {
 	rows := s.ownWhere(s.sharesTarget)
-	isUsed := map[string]bool{}
+	isShared := map[string]bool{}
+	s.withholdsColumns = false
 	for _, name := range s.usedColumns(rows) {
-		isUsed[name] = true
+		isShared[name] = s.audience.mayGet(name)
+		s.withholdsColumns = s.withholdsColumns || !isShared[name]
 	}
 	for i, packed := range rows {
 		row := packed.unpack()
-		maps.DeleteFunc(row.Features, func(name string, _ ml.Value) bool { return !isUsed[name] })
+		maps.DeleteFunc(row.Features, func(name string, _ ml.Value) bool { return !isShared[name] })
 		rows[i] = row.Pack()
 	}
 	s.shared = s.sampleOf(rows)

@@ -1,7 +1,10 @@
 package labels
 
 import (
+	"bytes"
+	"encoding/json"
 	"errors"
+	"fmt"
 	"io/fs"
 	"slices"
 
@@ -10,21 +13,33 @@ import (
 )
 
 // TeamFile has the tag of the team that the rows of teamScope were shared with. In any other, they count as unshared.
+// A second line has the columns that the consent named, as JSON.
 const TeamFile = "labels-team"
 
 // An audience is the team for which Share was last called.
 type audience struct {
 	team      cluster.TeamTag
-	isCurrent bool // the node is in that team
+	isCurrent bool     // the node is in that team
+	columns   []string // sorted; nil for rows that were shared before a consent named any
 }
 
 func readAudience(folder *state.Folder) (audience, error) {
-	tag, err := folder.ReadFile(TeamFile)
+	text, err := folder.ReadFile(TeamFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return audience{}, nil
 	}
-	team := cluster.TeamTag(tag)
-	return audience{team: team, isCurrent: team == teamOf(folder)}, err
+	tag, columns, hasColumns := bytes.Cut(text, []byte("\n"))
+	a := audience{team: cluster.TeamTag(tag)}
+	if hasColumns && json.Unmarshal(columns, &a.columns) != nil {
+		return audience{}, err // nothing is shared until the next consent
+	}
+	a.isCurrent = a.team == teamOf(folder)
+	return a, err
+}
+
+func (a audience) mayGet(column string) bool {
+	_, isNamed := slices.BinarySearch(a.columns, column)
+	return isNamed || a.columns == nil
 }
 
 func teamOf(folder *state.Folder) cluster.TeamTag {
@@ -42,13 +57,13 @@ func (s *Store) sharedWith() cluster.TeamTag {
 // followTeam withdraws the shared rows while the node is in another team. A removal changes only the team's token.
 func (s *Store) followTeam(c *cluster.Cluster) {
 	team := s.sharedWith()
-	now := audience{team: team, isCurrent: c.IsTeam(team)}
+	isCurrent := c.IsTeam(team)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.audience.team != team || s.audience == now {
+	if s.audience.team != team || s.audience.isCurrent == isCurrent {
 		return
 	}
-	s.audience = now
+	s.audience.isCurrent = isCurrent
 	s.takeShared()
 	s.announce(s.digest())
 }
@@ -61,11 +76,9 @@ func (s *Store) scopeOf(row Packed) scope {
 	return row.scope
 }
 
-// adoptCurrentTeam ends all that was shared with another team, also in the undo point. The caller must hold s.mu.
-func (s *Store) adoptCurrentTeam() error {
-	if s.audience.isCurrent {
-		return nil
-	}
+// setAudience saves the current team and the columns that it gets. It ends all that was shared with another team, also
+// in the undo point. The caller must hold s.mu.
+func (s *Store) setAudience(columns []string) error {
 	before, err := readRows(s.folder, undoFile, s.log)
 	if err != nil {
 		return err
@@ -77,11 +90,13 @@ func (s *Store) adoptCurrentTeam() error {
 	}
 	own := s.withCurrentScopes(s.own) // Share saves these, and its consent covers them all
 	team := teamOf(s.folder)
-	if err := s.folder.Write(TeamFile, []byte(team)); err != nil {
+	columns = append([]string{}, columns...) // nil would allow any
+	names, _ := json.Marshal(columns)        // cannot fail for strings
+	if err := s.folder.Write(TeamFile, fmt.Appendf(nil, "%s\n%s", team, names)); err != nil {
 		return err
 	}
 	s.own = own
-	s.audience = audience{team: team, isCurrent: true}
+	s.audience = audience{team: team, isCurrent: true, columns: columns}
 	return nil
 }
 
