@@ -128,7 +128,6 @@ func (c Config) scoringConfig(heldOut *heldout.Votes, labelled *labels.Store, te
 		HeldOut:  heldOut,
 		File:     c.File,
 		Labelled: labelled.TrainingRows,
-		IsPerson: c.personColumns().Has,
 		Credits:  c.lendsModel() && ml.PropertiesOf(c.Model).InProcess,
 		For:      c.For,
 		Here:     c.Here,

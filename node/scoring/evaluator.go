@@ -45,7 +45,6 @@ type Config struct {
 	HeldOut  *heldout.Votes                     // the out-of-fold votes on Table
 	File     string                             // path of the table's file; may be empty
 	Labelled func() (own, others []LabelledRow) // returns this node's and its teammates' labelled rows
-	IsPerson func(column string) bool           // such a column of a labelled row is blank for other models; may be nil
 	Credits  bool                               // tell teammates how their models score on our rows, which can leak single rows
 	For      string                             // the node's --for setting: api.ForMe, api.ForAnyone or ""
 	Here     bool                               // labelled rows stay on this machine

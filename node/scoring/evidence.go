@@ -24,7 +24,8 @@ type LabelledRow struct {
 	Features  map[string]ml.Value
 	Originals map[string]string // the original text of each feature that has one, or nil
 	Label     string
-	IsLocal   bool // the row must stay on this machine
+	IsLocal   bool     // the row must stay on this machine
+	Blank     []string // the features that only this node's model gets, sorted
 }
 
 // A HiddenTest has rows on which the members' votes are collected elsewhere.
@@ -90,18 +91,21 @@ func (e *Evaluator) onLabelled(ctx context.Context, ev *validation.Evidence) {
 		if row.Originals != nil { // an external model may tell NA from an empty cell
 			key += collect.Hash(row.Originals)
 		}
+		if row.Blank != nil {
+			key += collect.Hash(row.Blank)
+		}
 		q.Keys = append(q.Keys, key)
 	}
 	var err error
 	if q.Rows, err = v.Rows(features); err != nil { // this node's model has no labels yet
 		return
 	}
-	anonymous := q
-	if anonymous.Rows, err = v.Rows(e.withoutPersons(features)); err != nil {
+	sent := q
+	if sent.Rows, err = v.Rows(withBlanks(labelled)); err != nil {
 		return
 	}
-	votes := e.askLabelled(ctx, v, anonymous, labelled)
-	e.askOwnWithPersons(ctx, v, q, votes)
+	votes := e.askLabelled(ctx, v, sent, labelled)
+	e.askOwnModel(ctx, v, q, labelled, votes)
 	ev.LabelledCount = len(labelled)
 	ev.LabelledColumns = e.givenColumns(input.Rows{Names: q.Names, Values: q.Values[len(others):]})
 	persons := personGroups{table: e.Table, numbers: map[string]int{}}
@@ -120,33 +124,25 @@ func (e *Evaluator) onLabelled(ctx context.Context, ev *validation.Evidence) {
 	ev.PersonNotes = persons.notes(note.UngroupedLabelled)
 }
 
-// withoutPersons returns rows in which the columns that identify persons are blank.
-func (e *Evaluator) withoutPersons(rows []api.Features) []api.Features {
-	if e.IsPerson == nil {
-		return rows
-	}
-	isPerson := map[string]bool{}
-	blanked := make([]api.Features, len(rows))
+// withBlanks returns the features of some rows as other members' models get them.
+func withBlanks(rows []LabelledRow) []api.Features {
+	features := make([]api.Features, len(rows))
 	for k, row := range rows {
-		blanked[k].ByName = maps.Clone(row.ByName)
-		for name := range row.ByName {
-			if _, isKnown := isPerson[name]; !isKnown {
-				isPerson[name] = e.IsPerson(name)
-			}
-			if isPerson[name] {
-				blanked[k].ByName[name] = ml.Value{}
-			}
+		features[k].ByName = maps.Clone(row.Features)
+		for _, name := range row.Blank {
+			features[k].ByName[name] = ml.Value{}
 		}
 	}
-	return blanked
+	return features
 }
 
-// askOwnWithPersons replaces this node's votes with those on the whole rows of q, if its model takes their persons.
-func (e *Evaluator) askOwnWithPersons(ctx context.Context, v *team.View, q collect.Query, votes [][]vote.Ballot) {
-	if e.IsPerson == nil || !slices.ContainsFunc(v.Self.Names.List, e.IsPerson) {
+// askOwnModel replaces this node's votes with those on the whole rows, which are in q, if its model takes a blank column.
+func (e *Evaluator) askOwnModel(ctx context.Context, v *team.View, q collect.Query, rows []LabelledRow, votes [][]vote.Ballot) {
+	lacksFeature := func(row LabelledRow) bool { return slices.ContainsFunc(row.Blank, v.Self.Names.Has) }
+	if !slices.ContainsFunc(rows, lacksFeature) {
 		return
 	}
-	q.Name = "labelled with persons"
+	q.Name = "labelled and whole"
 	q.VoteSources = func(m *team.Member) []*team.Member {
 		if m.ID != v.Self.ID {
 			return nil

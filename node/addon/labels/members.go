@@ -87,20 +87,39 @@ func (s *Store) Forget(isGone func(identity.ID) bool) {
 func (s *Store) TrainingRows() (ownRows, otherRows []scoring.LabelledRow) {
 	s.mu.Lock()
 	own, others := s.sampleByOwner()
+	agreed := s.audience
 	s.mu.Unlock()
 	all := slices.Concat(others, own)
 	if s.canAsk(all) {
-		return forScoring(own), forScoring(others)
+		return s.forScoring(own, agreed), s.forScoring(others, agreed)
 	}
 	kept := askable(all, s.canAsk)
 	isLeftOut := func(r Row) bool { return !kept[r.Key()] }
-	return forScoring(slices.DeleteFunc(slices.Clone(own), isLeftOut)), forScoring(slices.DeleteFunc(others, isLeftOut))
+	own = slices.DeleteFunc(slices.Clone(own), isLeftOut)
+	others = slices.DeleteFunc(others, isLeftOut)
+	return s.forScoring(own, agreed), s.forScoring(others, agreed)
 }
 
-func forScoring(rows []Row) []scoring.LabelledRow {
+// forScoring marks as blank the persons, and the columns of a shared row that its consent did not name: members have
+// its target.
+func (s *Store) forScoring(rows []Row, agreed audience) []scoring.LabelledRow {
+	isPerson := map[string]bool{}
 	converted := make([]scoring.LabelledRow, len(rows))
 	for i, r := range rows {
 		converted[i] = scoring.LabelledRow{Features: r.Features, Originals: r.Originals(), Label: r.Label, IsLocal: r.IsLocal()}
+		if r.IsLocal() || s.config.Here {
+			continue
+		}
+		isShared := r.scope == teamScope && agreed.isCurrent
+		for name := range r.Features {
+			if _, isKnown := isPerson[name]; !isKnown {
+				isPerson[name] = s.config.Persons.Has(name)
+			}
+			if isPerson[name] || isShared && !agreed.mayGet(name) {
+				converted[i].Blank = append(converted[i].Blank, name)
+			}
+		}
+		slices.Sort(converted[i].Blank)
 	}
 	return converted
 }
