@@ -10,13 +10,15 @@ const PersonNouns = `patient|subject|u?subj|person|participant|volunteer|respond
 	`athlete|user|customer|client|employee|donor|animal|mouse|rat|cow|specimen`
 
 // IDEnding is a regular expression for what may follow a noun in the ColumnKey of an id column.
-const IDEnding = `s?(id|no|nr|num|number|name|code)?$`
+const IDEnding = `s?(id|identifier|no|nr|num|number|name|code)?$`
 
 // ManyPersons is the number of distinct values from which the name alone shows that a column identifies persons. With
 // fewer, it may be a category: in surveys, pid is the party identification, on a scale of up to nine levels.
 const ManyPersons = 10
 
-var personName = regexp.MustCompile(`^(` + PersonNouns + `|id|pid|(full)?name)` + IDEnding +
+var personName = regexp.MustCompile(`^(` + PersonNouns + `|id|pid)` + IDEnding +
+	`|^(` + PersonNouns + `)?(full|first|last|sur|family|given)?name` + IDEnding +
+	`|^(pat|member|nhs|passport|socialsecurity|medicalrecord)(id|identifier|no|nr|num|number)$|^ssn$` +
 	`|^(` + PersonNouns + `)?(email(address)?|(tele)?phone|mrn)` + IDEnding)
 
 // Persons is what the owner of a model knows about the persons in its rows.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"caucus/internal/advice"
+	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/rowmatch"
@@ -46,36 +47,35 @@ func (h *Host) protectPersons(d *draft, wanted spec) {
 		t = d.parent.tableWithoutTarget(card, wanted.Person)
 		d.parent.persons = t.Individuals
 	}
-	if t != nil && t.Persons != nil {
-		hasPersons = true
-		identifying = slices.Concat(identifying, t.Identifying, []string{t.PersonsFrom()})
-	}
-	var guessed string // unless the table's notes have said so
-	if d.parent.rows != nil && t != nil && !t.StatesPersons {
-		guessed = t.PersonsFrom()
-	}
-	if t == nil && !hasPersons && !dataset.IsNoPersons(wanted.Person) {
+	var guessed []string
+	if t != nil && t.Len() > 0 {
+		hasPersons = hasPersons || t.Persons != nil
+		identifying = append(identifying, t.PersonColumn)
+		guessed = t.Identifying
+	} else if !hasPersons && !dataset.IsNoPersons(wanted.Person) {
 		guessed = personCategories(card)
 	}
-	identifying = slices.DeleteFunc(append(identifying, guessed), func(name string) bool { return name == "" })
+	identifying = slices.DeleteFunc(slices.Concat(identifying, guessed), func(name string) bool { return name == "" })
 	d.Persons.Features = privacy.DroppedFeatures(card.Columns, identifying, nil)
 	d.Persons.AreUnknown = !hasPersons && !d.lacksPersons
 	d.PersonCounts = d.countIndividuals(card)
 
-	if guessed != "" {
+	isStated := d.parent.persons != nil && t == nil || t != nil && t.StatesPersons
+	isNoted := d.parent.rows == nil && t != nil && t.Persons != nil // by the table
+	if !isStated && !isNoted && d.Persons.Features != nil {
 		const text = "%s seems to identify persons, so it is blank in the requests of guests and teammates. %v"
-		h.note(d, fmt.Sprintf(text, guessed, advice.DenyPersons))
+		h.note(d, fmt.Sprintf(text, phrase.Names(d.Persons.Features), advice.DenyPersons))
 	}
 }
 
-// personCategories returns the feature whose categories seem to be persons, or "". It is for a model without rows.
-func personCategories(card ml.Card) string {
+// personCategories returns the features whose categories seem to be persons. It is for a model without usable rows.
+func personCategories(card ml.Card) (names []string) {
 	for _, c := range card.Columns {
 		if c.Text && c.MayIdentifyPersons() {
-			return c.Name
+			names = append(names, c.Name)
 		}
 	}
-	return ""
+	return names
 }
 
 // countIndividuals returns ml.Card.PersonCounts, or nil if each row counts.

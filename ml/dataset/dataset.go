@@ -44,7 +44,7 @@ type Dataset struct {
 	Persons       []int32  // equal for the rows of one person; nil unless they are stated or recognised
 	StatesPersons bool     // Persons are no guess
 	PersonColumn  string   // the column of Options.Person
-	Identifying   []string // the columns that name one of Persons; only an external model should take them as features
+	Identifying   []string // the columns that name a person, even once; only an external model should take them as features
 	guessedColumn string   // the column of recognised Persons
 	hasVisits     bool     // its ids may end in a visit number
 	anonymous     []int    // the rows that have no id in it

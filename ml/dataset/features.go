@@ -34,17 +34,18 @@ func (f *file) selectFeatures(t *Dataset) {
 	if len(f.Columns) == 1 {
 		words = 2
 	}
+	for _, c := range slices.Concat(f.dropped, f.Columns) {
+		if f.identifiesPersons(t, c) {
+			t.Identifying = append(t.Identifying, c.Name)
+		}
+	}
 	for _, c := range f.Columns {
 		free := c.Texts != nil && (isList(c) || isVaried(c) && meanWords(c) >= words)
 		why, example := f.whyUseless(c, free)
-		isPersonal := f.identifiesPersons(t, c)
-		if isPersonal && t.Persons != nil {
-			t.Identifying = append(t.Identifying, c.Name)
-		}
 		switch {
 		case c == f.id, c == f.person && t.StatesPersons:
 			why = "the id"
-		case isPersonal && why == "" && !free:
+		case slices.Contains(t.Identifying, c.Name) && why == "" && !free:
 			why = personal
 		}
 		if examples[why] == "" {
@@ -64,6 +65,9 @@ func (f *file) selectFeatures(t *Dataset) {
 	if f.options.ForApp {
 		f.keepUnique(t, out, func(c *table.Column) bool { return c.Texts != nil && isVaried(c) })
 		f.keepUnique(t, out, func(c *table.Column) bool { return c.Texts == nil && known(c) > 1 && numbering(c) != "" })
+	}
+	for why, names := range out {
+		out[why] = slices.DeleteFunc(names, func(name string) bool { return name == t.guessedColumn }) // it has its own note
 	}
 	maps.DeleteFunc(out, func(_ string, names []string) bool { return len(names) == 0 })
 	var unused []string

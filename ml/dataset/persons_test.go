@@ -18,7 +18,7 @@ func TestADroppedIDStillGroupsItsRows(t *testing.T) {
 			rows += fmt.Sprintf("%d,%d,%.2f,%d\n", 1000+patient, age, pulse+random.Float64(), ill)
 		}
 	}
-	for name, isPerson := range map[string]bool{"subject": true, "MRN": true, "record_id": false} {
+	for name, isPerson := range map[string]bool{"subject": true, "MRN": true, "record_id": true, "tree": false} {
 		t.Run(name, func(t *testing.T) {
 			table, err := dataset.Read(strings.NewReader(name+",age,pulse,ill\n"+rows), dataset.Options{Drop: []string{name}})
 			if err != nil {

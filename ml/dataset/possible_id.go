@@ -3,6 +3,7 @@ package dataset
 import (
 	"regexp"
 	"slices"
+	"strings"
 
 	"caucus/ml"
 	"caucus/ml/rowmatch"
@@ -12,14 +13,35 @@ import (
 // askAboutPersons names a column that may identify persons, although the evidence is too weak to group by it.
 // docs/development/decisions/diagnostics.md has its error rates.
 func (f *file) askAboutPersons(target *table.Column, originals []int32) {
-	const maxColumns = 50 // ids come early in a wide table
-	columns := slices.Concat(f.dropped, f.Columns)
-	for _, c := range columns[:min(len(columns), maxColumns)] {
+	for _, c := range f.earlyColumns() {
 		if f.mayBeID(c) && hasAlikeTargets(c, target, originals) {
 			f.note("The score may be too optimistic for new values of %q. If each is one person or object, state that (--person).", c.Name)
 			return
 		}
 	}
+}
+
+// unexplainedID returns a column such as record_id or case_id whose rows have similar targets, or nil. Its name does not
+// tell what it numbers, so it may be persons.
+func (f *file) unexplainedID(target *table.Column) *table.Column {
+	for _, c := range f.earlyColumns() {
+		key := ml.ColumnKey(c.Name)
+		isNamed := IsIDName(c.Name) && strings.HasSuffix(key, "id") && !thingID.MatchString(key)
+		if isNamed && f.mayBeID(c) && idsRepeat(idsIn(c)) && hasAlikeTargets(c, target, nil) {
+			return c
+		}
+	}
+	return nil
+}
+
+// thingID matches the ids of locations, products and the like, which a model usually meets again.
+var thingID = regexp.MustCompile(`(` + locationNouns + `|county|zone|area|route|movie|book|song|brand|model|category|type|team)id$`)
+
+// earlyColumns returns the columns in which to look for ids, which come early in a wide table.
+func (f *file) earlyColumns() []*table.Column {
+	const maxColumns = 50
+	columns := slices.Concat(f.dropped, f.Columns)
+	return columns[:min(len(columns), maxColumns)]
 }
 
 // mayBeID rules out lists of answers, sentences, and measurements such as cholesterol. Numbers need the name or the

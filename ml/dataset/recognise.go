@@ -38,6 +38,20 @@ type candidate struct {
 	evidence  int      // the higher, the likelier; 0 rules it out
 }
 
+// beats reports whether c is the likelier person column. With equal evidence, the many customers beat the few clerks who
+// serve them in turn. They do not beat a column that keeps each of them together, since that protects both.
+func (c candidate) beats(other candidate) bool {
+	if c.evidence != other.evidence || c.evidence == 0 {
+		return c.evidence > other.evidence
+	}
+	pairs := map[[2]string]bool{}
+	for row, id := range c.ids {
+		pairs[[2]string{id, other.ids[row]}] = true
+	}
+	count := len(rowmatch.Count(c.ids))
+	return count > len(rowmatch.Count(other.ids)) && len(pairs) > count
+}
+
 // recognisePersons finds the person column if Options.Person is empty. That column then acts as a stated one, except that
 // it never causes an error. docs/development/decisions/diagnostics.md has the error rates.
 func (f *file) recognisePersons(t *Dataset) {
@@ -46,18 +60,22 @@ func (f *file) recognisePersons(t *Dataset) {
 		if !mayHavePersons(c) {
 			continue
 		}
-		if next := newCandidate(c, t); next.evidence > best.evidence {
+		if next := newCandidate(c, t); next.beats(best) {
 			best = next
 		}
 	}
 	if best.column == nil {
-		return
+		best.column = f.unexplainedID(t.targetColumn())
+		if best.column == nil {
+			return
+		}
+		best.ids = idsIn(best.column)
 	}
 	f.person = best.column
 	t.guessedColumn = best.column.Name
 	t.hasVisits = best.hasVisits
 	count := t.setPersons(best.ids)
-	const text = "%s seems to identify %d persons, so each stays in one fold, and no centroid is one person's. %s"
+	const text = "%s seems to identify %d persons, so it is no feature, and each person stays in one fold. %s"
 	f.note(text, best.column.Name, count, advice.DenyPersons)
 }
 
@@ -89,8 +107,14 @@ func newCandidate(c *table.Column, t *Dataset) candidate {
 	if pairs.similarity(t.targetColumn()) > max(minSimilarity, pairs.noise()) {
 		found.evidence += 2
 	}
+	if found.evidence > 0 && patientName.MatchString(ml.ColumnKey(c.Name)) {
+		found.evidence += 3
+	}
 	return found
 }
+
+// patientName matches the person columns that come before all others, such as the user who has entered a row.
+var patientName = regexp.MustCompile(`^(pat|mrn|nhs|medicalrecord)`)
 
 // idsIn returns the rowmatch.NormalID of each row of a parsed column.
 func idsIn(c *table.Column) []string {

@@ -37,12 +37,16 @@ func eightVisits(format string) func(int) string {
 func TestARecognisedPersonColumnActsAsAStatedOne(t *testing.T) {
 	for name, format := range map[string]string{
 		"patient_id": "P%d", "patientid": "%d", "E-Mail": "u%d@example.org", "phone number": "555-123-%d", "MRN": "9007199254740993%d",
+		"pat_id": "%d", "member_id": "M%d", "nhs_number": "%d", "patient_identifier": "P%d", "last_name": "Berg%d",
 	} {
 		t.Run(name, func(t *testing.T) {
 			guessed := clinic(t, name, dataset.Options{}, eightVisits(format))
 			stated := clinic(t, name, dataset.Options{Person: name}, eightVisits(format))
 			if !slices.Equal(guessed.Persons, stated.Persons) || !slices.Equal(guessed.Units, stated.Units) {
 				t.Errorf("the persons are %v, and the folds' groups %v", guessed.Persons, guessed.Units)
+			}
+			if strings.Count(fmt.Sprint(guessed.Notes), name) != 1 {
+				t.Errorf("the notes are %q", guessed.Notes)
 			}
 			card := ml.Card{Columns: guessed.Columns}.Redacted(5)
 			if got := fmt.Sprint(ml.Names(card.Columns), len(card.Columns[0].Values)); got != "[town pulse] 2" {
@@ -153,6 +157,42 @@ func TestNoPersonIsProposedForAMeasurementOrAListOfAnswers(t *testing.T) {
 		table, err := dataset.Read(strings.NewReader(rows), dataset.Options{})
 		if err != nil || strings.Contains(fmt.Sprint(table.Notes), "--person") {
 			t.Errorf("%s: the notes are %q: %v", name, table.Notes, err)
+		}
+	}
+}
+
+func TestAnIDWhoseRowsShareTheirTargetIsAPersonUnlessItNamesAThing(t *testing.T) {
+	for name, isPerson := range map[string]bool{
+		"record_id": true, "study_id": true, "CaseID": true, "store_id": false, "parent_product_id": false, "index": false,
+	} {
+		random, rows := rand.New(rand.NewPCG(6, 6)), name+",pulse,ill\n"
+		for id, draw := range random.Perm(40) {
+			for range 8 {
+				rows += fmt.Sprintf("K%d,%.2f,%t\n", id, random.Float64(), draw < 15)
+			}
+		}
+		table, err := dataset.Read(strings.NewReader(rows), dataset.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if isFeature := table.Columns[0].Name == name; isFeature == isPerson || (table.PersonsFrom() == name) != isPerson {
+			t.Errorf("%s: the features are %v, and the persons come from %q", name, ml.Names(table.Columns), table.PersonsFrom())
+		}
+	}
+}
+
+func TestStaffDoNotDisplaceThePersonsWhomTheyServe(t *testing.T) {
+	inTurn := func(row int) string { return fmt.Sprint("nurse", row%12, ",P", row/8) }
+	for _, c := range []struct {
+		header, want string
+		cells        func(row int) string
+	}{
+		{"user,patient_id", "patient_id", inTurn},
+		{"user,customer", "customer", inTurn},
+		{"donor,specimen", "donor", func(row int) string { return fmt.Sprint("D", row/8, ",S", row/2) }},
+	} {
+		if got := clinic(t, c.header, dataset.Options{}, c.cells).PersonsFrom(); got != c.want {
+			t.Errorf("%s: the persons come from %q", c.header, got)
 		}
 	}
 }

@@ -123,3 +123,12 @@ def test_a_teammate_whose_folds_split_persons_is_not_ranked(share: Share) -> Non
     assert {member["name"] for member in board["members"] if member.get("rank")} == {"ana", "cy"}
     assert "may split a person" in str(board)
     assert board.to_frame().weight["bo"] < 0.5
+
+
+@pytest.mark.parametrize("drop", [None, ["patient_id"]])
+@pytest.mark.filterwarnings("ignore:the model still uses")
+def test_a_person_with_one_row_is_no_lookup_for_guests(share: Share, drop: list[str] | None) -> None:
+    model, X, y = clinic()
+    with pytest.warns(UserWarning, match="patient_id seems to identify persons"):
+        node = share(model, X[::8], y[::8], drop=drop)
+    assert (looked_up(node), looked_up(caucus.Node(node.url))) == (2, 1)
