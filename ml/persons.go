@@ -1,7 +1,9 @@
 package ml
 
 import (
+	"maps"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -25,6 +27,8 @@ var personName = regexp.MustCompile(`^(` + PersonNouns + `|id|pid)` + IDEnding +
 type Persons struct {
 	AreUnknown bool     // Card.PersonCounts has only counted copies and objects once
 	Features   []string // those that identify them; they are as private as dropped ones, and blank in others' requests
+	Guessed    string   // the column in which they were recognised
+	AreDenied  bool     // the owner has stated that no column identifies any
 }
 
 // HasPersonName reports whether c is named like a column that identifies persons, such as patient_id or email. Numbers
@@ -39,4 +43,41 @@ func (c *Column) HasPersonName() bool {
 func (c *Column) MayIdentifyPersons() bool {
 	hasMany := len(c.Values)+c.Hidden >= ManyPersons || c.Max >= ManyPersons-1 // ids may start at 0
 	return hasMany && c.HasPersonName()
+}
+
+// PersonNames returns the features that MayIdentifyPersons.
+func (c Card) PersonNames() (names []string) {
+	for _, column := range c.Columns {
+		if column.MayIdentifyPersons() {
+			names = append(names, column.Name)
+		}
+	}
+	return names
+}
+
+// OneHotGroups groups the names that may come from pandas.get_dummies by their source column: patient_id_P7 may come from
+// patient or patient_id. It omits the sources with fewer than ManyPersons names.
+func OneHotGroups(names []string) map[string][]string {
+	groups := map[string][]string{}
+	for _, name := range names {
+		for i := 1; i < min(len(name)-1, 100); i++ {
+			if name[i] == '_' {
+				groups[name[:i]] = append(groups[name[:i]], name)
+			}
+		}
+	}
+	maps.DeleteFunc(groups, func(_ string, group []string) bool { return len(group) < ManyPersons })
+	return groups
+}
+
+var (
+	idSource = regexp.MustCompile(`(id|identifier|number|name|mrn)$`)
+	idValue  = regexp.MustCompile(`^\pL{0,3}[-_]?\d[-\d]*$|@`)
+)
+
+// AreOneHotPersons reports whether a group of OneHotGroups has a column for each person. Flags such as patient_smokes do not.
+func AreOneHotPersons(source string, group []string) bool {
+	key := ColumnKey(source)
+	isFlag := func(name string) bool { return !idValue.MatchString(name[len(source)+1:]) }
+	return personName.MatchString(key) && (idSource.MatchString(key) || !slices.ContainsFunc(group, isFlag))
 }

@@ -1,7 +1,6 @@
 package ml
 
 import (
-	"cmp"
 	"math"
 	"slices"
 	"sort"
@@ -241,9 +240,10 @@ func (card *NumberCard) WithRange(c Column) *NumberCard {
 
 // Trimmed returns c with the ranges of its features and its target trimmed: see Column.Trimmed.
 func (c Card) Trimmed(minRows int) Card {
+	hasRows := c.Rows > 0 || c.Kind == "team" // a pack has the ranges of its members' rows
 	c.Columns = slices.Clone(c.Columns)
 	for j, column := range c.Columns {
-		if cmp.Or(column.Filled, c.Rows) > 0 { // other ranges are examples of an app, or from a teammate's card
+		if hasRows || column.Filled > 0 { // other ranges are examples of an app, or from a teammate's card
 			c.Columns[j] = column.Trimmed(minRows)
 		}
 		if c.Later != nil && c.Later.Column == column.Name {
@@ -252,7 +252,7 @@ func (c Card) Trimmed(minRows int) Card {
 			c.Later = &later
 		}
 	}
-	if c.Number != nil && (c.Rows > 0 || c.Number.extremes != nil) {
+	if c.Number != nil && (hasRows || c.Number.extremes != nil) {
 		c.Number = c.Number.WithRange(c.Number.Column().Trimmed(minRows))
 	}
 	return c

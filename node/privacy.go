@@ -35,6 +35,7 @@ func (c Config) wholeCard() ml.Card {
 // card returns the redacted description of the model that other members get.
 func (c Config) card() team.Card {
 	card := team.Card{Card: c.RedactedCard(), Groups: c.Groups, Lends: c.lendsModel(), MembersOnly: c.MembersOnly}
+	card.Identifying = c.Persons.Features
 	card.LentAnswers, card.RowIDs = lentpredictions.Count(c.LentFile), c.RowIDs
 	if card.KeepsTest = c.HiddenTest.Test != nil && !c.Here; c.HiddenTest.Offered != nil {
 		card.HandsOut = c.HiddenTest.Offered.Digest

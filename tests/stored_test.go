@@ -330,6 +330,20 @@ func TestOldPackShowsCategoriesOnlyToOwner(t *testing.T) {
 	}
 }
 
+func TestGuestsSeeNoExactRangeOfAnOldPack(t *testing.T) {
+	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+	packed := must(pack.Read(must(os.ReadFile("tests/testdata/0.11.0/team.caucus"))))
+	n := must(node.Start(t.Context(), node.Config{Model: packed, Listen: "127.0.0.1:0"}))
+	defer n.Close()
+	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
+	for password, sees := range map[string]bool{"": false, password: true} {
+		card := must(api.NewClient(n.URL(), password).Card(t.Context()))
+		if mass := card.Columns[card.Find("mass")]; mass.HasRange() != sees {
+			t.Errorf("with the password %q: %+v", password, mass)
+		}
+	}
+}
+
 func TestStoredImageModel(t *testing.T) {
 	simulation.RunAlone(t, func(t *simulation.T) {
 		cy := newOwner(t, "cy").restore("0.5.0/state/nodes/cy").serve("--name", "cy", "--model-file", testdata("0.5.0/cups.caucus"))

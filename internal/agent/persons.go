@@ -2,6 +2,7 @@ package agent
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"caucus/internal/advice"
@@ -32,6 +33,27 @@ func (h *Host) checkStatedPersons(d *draft, wanted spec) error {
 	return nil
 }
 
+// checkOneHot refuses a model with a one-hot feature for each person, or for each of many dropped values. Requests need the
+// names of the features, so the card cannot hide them.
+func checkOneHot(card ml.Card, wanted spec) error {
+	if dataset.IsNoPersons(wanted.Person) {
+		return nil
+	}
+	groups := ml.OneHotGroups(ml.Names(card.Columns))
+	for _, source := range slices.Sorted(maps.Keys(groups)) {
+		isNamed := wanted.Drops(source) || ml.ColumnKey(source) == ml.ColumnKey(wanted.Person)
+		if !isNamed && !ml.AreOneHotPersons(source, groups[source]) {
+			continue
+		}
+		if count := len(privacy.DroppedFeatures(card.Columns, []string{source}, nil)); count >= ml.ManyPersons {
+			const text = "the model has %d one-hot features of %s, whose names would publish its values. " +
+				"Train it without them, or encode that column inside a pipeline. If they are not private: --person none"
+			return fmt.Errorf(text, count, source)
+		}
+	}
+	return nil
+}
+
 // protectPersons makes the model card count each person, and the copies of a row, once. It also finds the features that
 // identify persons, which a model that was trained elsewhere may have.
 func (h *Host) protectPersons(d *draft, wanted spec) {
@@ -52,12 +74,16 @@ func (h *Host) protectPersons(d *draft, wanted spec) {
 		hasPersons = hasPersons || t.Persons != nil
 		identifying = append(identifying, t.PersonColumn)
 		guessed = t.Identifying
+		if !t.StatesPersons {
+			d.Persons.Guessed = t.PersonsFrom()
+		}
 	} else if !hasPersons && !dataset.IsNoPersons(wanted.Person) {
 		guessed = personCategories(card)
 	}
 	identifying = slices.DeleteFunc(slices.Concat(identifying, guessed), func(name string) bool { return name == "" })
 	d.Persons.Features = privacy.DroppedFeatures(card.Columns, identifying, nil)
 	d.Persons.AreUnknown = !hasPersons && !d.lacksPersons
+	d.Persons.AreDenied = !hasPersons && dataset.IsNoPersons(wanted.Person)
 	d.PersonCounts = d.countIndividuals(card)
 
 	isStated := d.parent.persons != nil && t == nil || t != nil && t.StatesPersons

@@ -23,6 +23,26 @@ func patients() []string {
 	return lines
 }
 
+// guestsVote returns the vote that a guest of p sees from a member's lent copy, for a patient.
+func (p *person) guestsVote(member, id string) string {
+	body := strings.NewReader(`{"features": {"patient_id": "` + id + `", "pulse": 70}, "wait": "all"}`)
+	_, reply, err := p.Send("POST /consensus", body, "Authorization", "")
+	p.check(err)
+	var answer struct {
+		Votes []struct {
+			Name, Label string
+			Lent        bool
+		}
+	}
+	p.check(json.Unmarshal([]byte(reply), &answer))
+	for _, vote := range answer.Votes {
+		if vote.Name == member && vote.Lent {
+			return vote.Label
+		}
+	}
+	return ""
+}
+
 func TestOnlyTheOwnerCanLookAPersonUpInAModelFile(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, bo := newPerson(t, "ana"), newPerson(t, "bo")
@@ -41,8 +61,12 @@ func TestOnlyTheOwnerCanLookAPersonUpInAModelFile(t *testing.T) {
 		bo.serve(bo.write("own.csv", lines[:200]), "--model=bayes")
 
 		for _, args := range [][]string{{"--join", bo.link().String()}, {"--data", table, "--label=stays"}} {
-			ana.serve(append(args, "--model-file", ana.path("ids.caucus"))...)
+			ana.serve(append(args, "--model-file", ana.path("ids.caucus"), "--lend")...)
 			bo.cardOf(ana)
+			bo.until("the lent copy votes", func() bool { return bo.guestsVote("ana", "P0") != "" })
+			if first, second := bo.guestsVote("ana", "P0"), bo.guestsVote("ana", "P1"); first != second {
+				t.Errorf("with %v, a guest of bo gets %q and %q from ana's copy", args, first, second)
+			}
 			for name, c := range map[string]struct {
 				asker          *person
 				path, password string
@@ -79,11 +103,15 @@ func TestPersonNoneEndsWithItsTableAndReachesNoTeammate(t *testing.T) {
 		if !usesID() || card.Columns[card.Find("patient_id")].HasRange() {
 			t.Errorf("after a restart, bo has the columns %+v", card.Columns)
 		}
+		ana.want(200, "With --person none, ids such as patient_id may be features", "GET /privacy", "")
 		if line := ana.members().Invitation; strings.Contains(line, "--person") {
 			t.Errorf("the invitation is %s", line)
 		}
 		if card := bo.cardOf(ana.serve(ana.write("next.csv", patients()))); usesID() || !card.StatesPersons {
 			t.Errorf("with the next table, bo has the columns %+v", card.Columns)
+		}
+		if report := ana.want(200, "patient_id seems to identify persons", "GET /privacy", ""); strings.Contains(report, "--person, ") {
+			t.Errorf("the report says that --person is on: %s", report)
 		}
 	})
 }

@@ -31,6 +31,9 @@ func (h *Host) restrict(d *draft, wanted spec) error {
 	if err := h.checkStatedPersons(d, wanted); err != nil {
 		return err
 	}
+	if err := checkOneHot(card, wanted); err != nil {
+		return err
+	}
 	h.protectPersons(d, wanted)
 	return nil
 }

@@ -39,6 +39,7 @@ func (f *file) selectFeatures(t *Dataset) {
 			t.Identifying = append(t.Identifying, c.Name)
 		}
 	}
+	t.Identifying = append(t.Identifying, f.oneHotPersons()...)
 	for _, c := range f.Columns {
 		free := c.Texts != nil && (isList(c) || isVaried(c) && meanWords(c) >= words)
 		why, example := f.whyUseless(c, free)

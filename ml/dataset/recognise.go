@@ -5,6 +5,7 @@ import (
 	"math"
 	"regexp"
 	"slices"
+	"strings"
 
 	"caucus/internal/advice"
 	"caucus/ml"
@@ -160,4 +161,23 @@ func (f *file) identifiesPersons(t *Dataset, c *table.Column) bool {
 	}
 	count := len(rowsByID(idsIn(c)))
 	return count >= ml.ManyPersons && 2*count >= len(t.knownPersons)
+}
+
+// oneHotPersons returns the columns that each mark the rows of one person, such as patient_id_P7.
+func (f *file) oneHotPersons() (names []string) {
+	if f.hasNoPersons {
+		return nil
+	}
+	for source, group := range ml.OneHotGroups(f.names()) {
+		if !ml.AreOneHotPersons(source, group) {
+			continue
+		}
+		for _, c := range f.Columns {
+			if strings.HasPrefix(c.Name, source+"_") && len(c.Count(3)) <= 2 {
+				names = append(names, c.Name)
+			}
+		}
+	}
+	slices.Sort(names)
+	return names
 }

@@ -196,3 +196,20 @@ func TestStaffDoNotDisplaceThePersonsWhomTheyServe(t *testing.T) {
 		}
 	}
 }
+
+func TestOneHotColumnsOfPersonsAreNoFeatures(t *testing.T) {
+	for format, want := range map[string]int{"patient_id_K%c": 2, "patient_%d": 2, "patient_has%c": 14, "ward_%d": 14} {
+		var names []string
+		for i := range 12 {
+			names = append(names, fmt.Sprintf(format, 'a'+i))
+		}
+		table := clinic(t, strings.Join(names, ","), dataset.Options{}, func(row int) string {
+			cells := slices.Repeat([]string{"0"}, 12)
+			cells[row%12] = "1"
+			return strings.Join(cells, ",")
+		})
+		if len(table.Columns) != want {
+			t.Errorf("%s: the features are %v", format, ml.Names(table.Columns))
+		}
+	}
+}

@@ -23,8 +23,12 @@ func (s *Server) card(c *gin.Context) (any, error) {
 	if !whole {
 		card = card.Redacted(card.Least)
 	}
-	if card.Columns = v.Asked.Similarity().Widen(card.Columns); !isOwner {
-		card = card.Rounded() // Widen merged in teammates' column ranges, which a stored card may have unrounded
+	if isOwner {
+		card.Columns = v.Asked.Similarity().Widen(card.Columns)
+	} else {
+		card = card.Trimmed(card.Least) // the columns of a pack may be exact
+		card.Columns = v.Asked.WidenTrimmed(card.Columns)
+		card = card.Rounded()
 	}
 	reply := api.Card{Name: s.Team.Folder.Name(), Version: s.Version, For: v.Asked.For, Card: card.ForDisplay(), Classes: v.Labels}
 	reply.Role, reply.ID = v.Role, v.Self.IDColumn()

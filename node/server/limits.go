@@ -34,7 +34,7 @@ func (s *Server) limit(c *gin.Context) {
 	var cost int64
 	if !s.HasPassword(c.Request) {
 		maxBytes, timeout = maxPublicBody, bodyTimeout
-		if v := s.Team.CurrentView(); v.MayBeBusy() || v.Self.Persons.Features != nil { // else spare the copy of the request
+		if v := s.Team.CurrentView(); v.MayBeBusy() || v.TakesPersons() { // else spare the copy of the request
 			c.Request = c.Request.WithContext(queue.AsGuest(c.Request.Context()))
 		}
 		budget = s.guestBytes

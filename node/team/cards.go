@@ -206,3 +206,12 @@ func (t *Team) saveCards() error {
 	}
 	return t.Folder.WriteOrRetry(cardsFile, text)
 }
+
+// WidenTrimmed extends the ranges of columns to those of all voters, unless one of them has published its exact extremes,
+// as earlier releases did.
+func (v *View) WidenTrimmed(columns []ml.Column) []ml.Column {
+	if slices.ContainsFunc(v.Voters, func(m *Member) bool { return m.Profile != nil && m.HasExactRanges() }) {
+		return columns
+	}
+	return v.Similarity().Widen(columns)
+}

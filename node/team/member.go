@@ -71,6 +71,7 @@ type Profile struct {
 	builtIn    bool     // caches IsBuiltIn, which is too slow to call for each vote
 	keys       []string // ml.LabelKey of each label
 	paces      *paces   // see Member.Pace
+	personal   []int    // indexes of the features that identify persons
 
 	original *Profile // the profile before inUnitOf converted its target to this node's unit; nil if unconverted
 	factor   float64  // multiplies the model's predictions to convert them to this node's unit
@@ -107,6 +108,8 @@ type Card struct {
 
 	StatesPersons bool `json:"states_persons,omitempty"` // stated or recognised persons group its folds
 
+	Identifying []string `json:"-"` // ml.Persons.Features, which a copy of the model must not get from guests
+
 	// Credit says how well each model predicts this member's training rows; the key is the ID of the model's owner. It covers
 	// the models that teammates have lent to the member, and the member's own, which is scored out of fold.
 	Credit map[identity.ID]Credit `json:"credit,omitempty"`
@@ -126,6 +129,7 @@ func NewProfile(card Card, version uint32, model ml.Model) *Profile {
 	p := &Profile{Card: card, model: model, version: version, factor: 1, Names: input.NamesOf(card.Columns)}
 	p.builtIn = p.IsBuiltIn()
 	p.paces = &paces{}
+	p.personal = card.personalFeatures()
 	p.Importance = weight.ImportanceOf(card.Rounded()) // rounded, so that prediction intervals don't reveal exact ranges
 	for _, label := range card.Labels {
 		p.keys = append(p.keys, ml.LabelKey(label))

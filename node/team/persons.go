@@ -8,17 +8,28 @@ import (
 	"caucus/node/queue"
 )
 
-// withoutPersons returns rows for this node's own model, without the features that identify persons, unless the owner
-// asks. A model that was trained elsewhere may have memorised each person's target.
+// withoutPersons blanks the features that identify persons, unless this node's owner asks. A model that was trained
+// elsewhere, or by an earlier release, may have memorised each person's target.
 func (p *Profile) withoutPersons(ctx context.Context, rows []ml.Row) []ml.Row {
-	if p.Persons.Features == nil || queue.IsOwner(ctx) {
+	if p.personal == nil || queue.IsOwner(ctx) {
 		return rows
 	}
-	var b blanks
-	for j, c := range p.Columns {
-		if slices.Contains(p.Persons.Features, c.Name) {
-			b.indexes = append(b.indexes, j)
+	return blanks{indexes: p.personal}.apply(rows)
+}
+
+// personalFeatures returns the indexes of the features that identify persons. The card of an earlier release does not
+// name them, but has their values.
+func (c *Card) personalFeatures() (indexes []int) {
+	names := slices.Concat(c.Identifying, c.PersonNames())
+	for j, column := range c.Columns {
+		if slices.Contains(names, column.Name) {
+			indexes = append(indexes, j)
 		}
 	}
-	return b.apply(rows)
+	return indexes
+}
+
+// TakesPersons reports whether a member's model has a feature that identifies persons.
+func (v *View) TakesPersons() bool {
+	return slices.ContainsFunc(v.Members, func(m *Member) bool { return m.Profile != nil && m.personal != nil })
 }

@@ -132,3 +132,13 @@ def test_a_person_with_one_row_is_no_lookup_for_guests(share: Share, drop: list[
     with pytest.warns(UserWarning, match="patient_id seems to identify persons"):
         node = share(model, X[::8], y[::8], drop=drop)
     assert (looked_up(node), looked_up(caucus.Node(node.url))) == (2, 1)
+
+
+def test_a_one_hot_feature_for_each_person_is_refused(share: Share) -> None:
+    _, X, y = clinic()
+    for column, settings in ("patient_id", {}), ("patient_id", {"person": X.patient_id}), ("bed", {"drop": ["bed"]}):
+        table = pandas.get_dummies(X.rename(columns={"patient_id": column}), dtype=int)
+        with pytest.raises(Exception, match=f'40 one-hot features of {column}.*person="none"'):
+            share(LogisticRegression().fit(table, y), table, y, **settings)
+    table = pandas.get_dummies(X, dtype=int)
+    assert len(share(LogisticRegression().fit(table, y), table, y, name="open", person="none").ask("/card")["columns"]) == 43

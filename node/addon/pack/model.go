@@ -39,7 +39,7 @@ func (m model) Card() ml.Card {
 			}
 		}
 	}
-	card.Columns = m.view.Similarity().Widen(card.Columns)
+	card.Columns = m.view.WidenTrimmed(card.Columns)
 	return card
 }
 

@@ -144,6 +144,7 @@ func redacted(card team.Card) team.Card {
 	if card.Groups != nil {
 		card.Groups.Columns = card.Groups.ColumnsOf(card.Card)
 	}
+	card.Identifying = card.PersonNames()
 	card.Least = ml.MinRows // keeps the ranges, on which the pack's predictions depend
 	card.Card = card.WithZeroCounts().Redacted(0)
 	return card
