@@ -28,15 +28,10 @@ func (p *person) guestsVote(member, id string) string {
 	body := strings.NewReader(`{"features": {"patient_id": "` + id + `", "pulse": 70}, "wait": "all"}`)
 	_, reply, err := p.Send("POST /consensus", body, "Authorization", "")
 	p.check(err)
-	var answer struct {
-		Votes []struct {
-			Name, Label string
-			Lent        bool
-		}
-	}
+	var answer api.Consensus
 	p.check(json.Unmarshal([]byte(reply), &answer))
 	for _, vote := range answer.Votes {
-		if vote.Name == member && vote.Lent {
+		if vote.Name == member && !vote.Copy.IsZero() {
 			return vote.Label
 		}
 	}

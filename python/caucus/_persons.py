@@ -1,5 +1,6 @@
 """Finds the person of each row, for caucus.share(person=...). See ml/dataset/persons.go."""
 
+import re
 from typing import Any
 
 from ._answers import as_list
@@ -9,6 +10,20 @@ from ._ids import find_ids
 from ._table import count_of
 
 MIN_PERSONS = 5
+MANY_PERSONS = 10
+
+# The clearest of the names in ml/persons.go.
+_PERSON_NAME = re.compile(r"(pat|patient|subject|person|participant|student|user|customer|mrn|email)(id|no|number)?")
+
+
+def persons_in_index(X: Any) -> list[str] | None:
+    """Return the ids in an index level such as patient_id, if they repeat. The node sees only the columns."""
+    for name in X.index.names if library_of(X) == "pandas" else []:
+        if _PERSON_NAME.fullmatch(re.sub(r"[\W_]", "", str(name).lower())):
+            ids = [text or "no id" for text in find_ids(X, name) or []]
+            if MANY_PERSONS <= len(set(ids)) < len(ids):
+                return ids
+    return None
 
 
 def means_nobody(X: Any, person: str) -> bool:

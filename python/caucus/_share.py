@@ -17,7 +17,7 @@ from ._lend import CHOOSE, NotLentError
 from ._model import Model
 from ._node import Node, shared
 from ._overrule import trust_flag, weights_flag
-from ._persons import means_nobody, person_codes, person_ids
+from ._persons import means_nobody, person_codes, person_ids, persons_in_index
 from ._pictures import PictureModel, are_pictures
 from ._rare import facts_if_missed, low_recall_warning
 from ._secrets import Secret
@@ -98,7 +98,7 @@ def share(
         with the team. A name stays bound to the first node that has it.
     person : str or array-like, optional
         Whose row each is, like scikit-learn's `groups`: a column or index of `X`, or one id per row.
-        A person stays in one fold, and a centroid has several. By default, a feature such as `patient_id` or `email` is
+        A person stays in one fold, and a centroid has several. By default, a feature or index such as `patient_id` is
         recognised. "none" turns that off for this call, and "" clears a saved value.
         Pass it in every call: a saved or invited name is looked up only among the model's features. If it is not there,
         `share` warns, shares no centroids or categories, and cannot keep a person in one fold.
@@ -136,6 +136,8 @@ def share(
     if are_pictures(X) and is_table(lend):
         raise ValueError("predictions can be lent for the rows of a table, but not for images")
     ids = None if id is None else training_ids(X, y, id)
+    if person is None and not are_pictures(X):
+        person = persons_in_index(X)
     if isinstance(person, str):
         settings["person"] = person
         person = None if means_nobody(X, person) else person

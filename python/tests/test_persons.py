@@ -142,3 +142,9 @@ def test_a_one_hot_feature_for_each_person_is_refused(share: Share) -> None:
             share(LogisticRegression().fit(table, y), table, y, **settings)
     table = pandas.get_dummies(X, dtype=int)
     assert len(share(LogisticRegression().fit(table, y), table, y, name="open", person="none").ask("/card")["columns"]) == 43
+
+
+def test_persons_in_the_index_are_recognised(share: Share) -> None:
+    _, X, y = clinic()
+    node = share(lambda rows: (rows.pulse > 0).astype(int), X.set_index("patient_id"), y.to_numpy())
+    assert "Tinyville" not in json.dumps(caucus.Node(node.url).ask("/card"))
