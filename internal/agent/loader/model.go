@@ -156,6 +156,11 @@ func (l Loader) OpenTable(d Spec) (*dataset.Dataset, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("there is no file %s (--data iris trains on Iris instead). %w", d.Data, advice.ChooseData)
 	}
+	if err == nil {
+		if err := checkGarbledDrops(t.NotDropped, slices.Concat(t.FeatureNames(), d.Ignore)); err != nil {
+			return nil, err
+		}
+	}
 	if err == nil && !d.IsQuiet {
 		l.Terminal.Notes(t.Notes)
 		l.Terminal.Show(note.Hints(t.Hints...)...)
