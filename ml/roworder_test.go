@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -36,6 +37,54 @@ func shuffledLines(file string) string {
 	return strings.Join(lines, "")
 }
 
+// inTurns deals the rows to some groups, and returns one group after the other. Each group keeps the order of the file.
+func inTurns(file string, groups int) string {
+	lines := slices.Collect(strings.Lines(file))
+	dealt := make([]string, groups)
+	for i, line := range lines[1:] {
+		dealt[i%groups] += line
+	}
+	return lines[0] + strings.Join(dealt, "")
+}
+
+func TestAutoInterpolatesWithinThePeriod(t *testing.T) {
+	sales := func(i int) float64 { return 3*float64(i) + 40*math.Sin(float64(i)/6) }
+	data := read(t, madeUp("day,sales", 500, func(i int, _ *rand.Rand) string {
+		return fmt.Sprintf("%s,%.2f", day(2*i), sales(2*i))
+	}), dataset.Options{})
+	errorOf := func(m *train.Model) (sum float64) {
+		for i := 1; i < 1000; i += 2 {
+			sum += math.Abs(ask(t, m, ml.Row{ml.Text(day(i))})[0].Number - sales(i))
+		}
+		return sum
+	}
+	m := reloaded(t, fitted(t, data, train.Auto))
+	if !strings.HasPrefix(m.MadeOf(), "one linear model for later dates") {
+		t.Errorf("it uses %s", m.MadeOf())
+	}
+	if auto, linear := errorOf(m), errorOf(fitted(t, data, "linear")); auto > linear/2 {
+		t.Errorf("%s is off by %.0f, and a line by %.0f", m.MadeOf(), auto, linear)
+	}
+}
+
+func TestAutoIsConfidentOnlyWithinThePeriod(t *testing.T) {
+	data := read(t, sensorLog(500, "day", day), dataset.Options{})
+	m := fitted(t, data, train.Auto)
+	var rows []ml.Row
+	for _, date := range []int{250, 600} {
+		row := data.Row(250)
+		row[0] = ml.Text(day(date))
+		rows = append(rows, row)
+	}
+	answers := ask(t, m, rows...)
+	if within, later := slices.Max(answers[0].Probabilities), slices.Max(answers[1].Probabilities); within < 0.9 || later > 0.8 {
+		t.Errorf("its confidence is %.2f within the period, and %.2f after it", within, later)
+	}
+	if !reflect.DeepEqual(answers, ask(t, reloaded(t, m), rows...)) {
+		t.Error("the saved model predicts otherwise")
+	}
+}
+
 func TestRowsInTimeOrderGetAnHonestScore(t *testing.T) {
 	pair := func(row int) string { return counter(row / 2) }
 	for name, c := range map[string]struct {
@@ -43,8 +92,8 @@ func TestRowsInTimeOrderGetAnHonestScore(t *testing.T) {
 		options dataset.Options
 	}{
 		"in the order of the file": {file: sensorLog(500, "t", counter)},
-		"shuffled, with dates":     {file: shuffledLines(sensorLog(500, "day", day))},
-		"with the dates ignored":   {shuffledLines(sensorLog(500, "day", day)), dataset.Options{Ignore: []string{"day"}}},
+		"in turns, with dates":     {file: inTurns(sensorLog(500, "day", day), 100)},
+		"with the dates ignored":   {inTurns(sensorLog(500, "day", day), 10), dataset.Options{Ignore: []string{"day"}}},
 		"with persons":             {sensorLog(500, "who", pair), dataset.Options{Person: "who"}},
 		"one series for each site": {file: sensorLog(600, "plant", func(row int) string { return []string{"north", "south"}[row/300] })},
 		"with most features ignored": {
@@ -85,7 +134,8 @@ func TestSortedTablesKeepRandomFolds(t *testing.T) {
 		"a grid": sorted("wafer,voltage,answer", func(i int, e float64) string {
 			return fmt.Sprintf("%d,%d.5,%.3f", i/5, i%5, float64(i%5*10)+e)
 		}),
-		"a shuffled series": shuffledLines(sensorLog(500, "t", counter)),
+		"a shuffled series with dates": shuffledLines(sensorLog(500, "day", day)),
+		"a shuffled series":            shuffledLines(sensorLog(500, "t", counter)),
 	} {
 		t.Run(name, func(t *testing.T) {
 			if fitted(t, read(t, file, dataset.Options{Label: "answer"}), "linear").Card().ConsecutiveFolds {
@@ -97,7 +147,7 @@ func TestSortedTablesKeepRandomFolds(t *testing.T) {
 
 func TestConsecutiveFoldsFollowTheDatesAndKeepPersonsWhole(t *testing.T) {
 	file := sensorLog(500, "day,who", func(row int) string { return fmt.Sprintf("%s,p%d", day(row), row/3) })
-	data := read(t, shuffledLines(file), dataset.Options{Label: "answer", Person: "who"})
+	data := read(t, inTurns(file, 10), dataset.Options{Label: "answer", Person: "who"})
 	folds := train.FindTimeOrder(t.Context(), data).Folds()
 	dates, _ := data.Dates()
 	foldOf := map[int32]int{}

@@ -3,6 +3,7 @@ package ml
 import (
 	"cmp"
 	"math"
+	"slices"
 )
 
 // Later is a model's quality on dates after its training data. It comes from a time-based split: the model is fitted
@@ -35,19 +36,34 @@ func (c *Card) daysAhead(row Row) float64 {
 	if c.Later == nil {
 		return 0
 	}
-	for j := range c.Columns {
-		if dates := &c.Columns[j]; dates.Name == c.Later.Column {
-			day, ok := dates.Read(row.At(j))
-			if !ok {
-				return 0
+	dateOf := DateReader(c.Columns, c.Later.Column)
+	if dateOf == nil {
+		return 0
+	}
+	if j := slices.IndexFunc(c.Columns, func(column Column) bool { return column.Name == c.Later.Column }); j >= 0 {
+		return dateOf(row) - c.Later.lastDay(&c.Columns[j])
+	}
+	return dateOf(row) - c.Later.Until
+}
+
+// DateReader returns a function that gives a row's date in days since 1970, or NaN if it is unknown. name is that of a
+// column or a Period. The result is nil if columns has neither.
+func DateReader(columns []Column, name string) func(Row) float64 {
+	for j := range columns {
+		if columns[j].Name != name {
+			continue
+		}
+		return func(row Row) float64 {
+			if day, ok := columns[j].Read(row.At(j)); ok {
+				return day
 			}
-			return day - c.Later.lastDay(dates)
+			return math.NaN()
 		}
 	}
-	if p, ok := FindPeriod(c.Columns); ok && p.Name == c.Later.Column {
-		return p.Day(row.At(p.Year), row.At(p.Part)) - c.Later.Until
+	if p, ok := FindPeriod(columns); ok && p.Name == name {
+		return func(row Row) float64 { return p.Day(row.At(p.Year), row.At(p.Part)) }
 	}
-	return 0
+	return nil
 }
 
 // lastDay returns where the training dates end. Both candidates are rounded up for privacy, Max maybe by months.

@@ -70,6 +70,7 @@ type ensembleSearch struct {
 	data       algorithms.Data
 	folds      [][]int
 	candidates []*candidate
+	fitted     ensemble           // models of all rows, which fitAll reuses; may be nil
 	progress   func(part float64) // may be nil
 	fits, done int                // planned and finished fits, for reporting progress
 }
@@ -103,6 +104,11 @@ func (c *ensembleSearch) boostLonger() {
 
 // fitAuto fits and evaluates the ensemble.
 func (m *Model) fitAuto(ctx context.Context, d algorithms.Data, later *timeSplit, importance *permutationTest, o algorithms.Options) error {
+	second := o
+	if progress := o.Progress; progress != nil && m.within != nil {
+		o.Progress = func(part float64) { progress(part / 2) }
+		second.Progress = func(part float64) { progress((1 + part) / 2) }
+	}
 	c := newEnsembleSearch(d, foldsFor(d, m.order, o.Seed), o)
 	h, err := c.run(ctx)
 	if err != nil {
@@ -117,6 +123,9 @@ func (m *Model) fitAuto(ctx context.Context, d algorithms.Data, later *timeSplit
 	later.run(ctx, d, func(d algorithms.Data) (algorithms.Classifier, error) { return c.refit(ctx, d) })
 	m.measure(h.answers, only(d, h.rows), later, calibrateGently)
 	m.classifier = newWithWords(mixed, nil)
+	if m.within != nil {
+		return m.within.fit(ctx, d, mixed, second)
+	}
 	return ctx.Err()
 }
 
@@ -249,7 +258,9 @@ func residuals(answers [][]float64, truth algorithms.Data) []float64 {
 func (c *ensembleSearch) fitAll(ctx context.Context) (m ensemble, err error) {
 	for _, k := range c.candidates {
 		isCostly := len(c.data.X) >= veryLarge || k.options.Params["max_iter"] > refitRounds
-		if !isCostly || k.withWords == nil {
+		if model := c.fitted.modelOf(k.Kind); model != nil {
+			k.withWords = model
+		} else if !isCostly || k.withWords == nil {
 			_, err = c.fit(ctx, k, c.data)
 		}
 	}

@@ -24,23 +24,45 @@ type part struct {
 	*withWords               // nil until it is fitted
 }
 
+// modelOf returns the fitted model of the part of that kind, or nil.
+func (m ensemble) modelOf(kind string) *withWords {
+	for _, p := range m {
+		if p.Kind == kind {
+			return p.withWords
+		}
+	}
+	return nil
+}
+
+// parts returns the ensemble of a model of the kind Auto, and nil for other kinds.
+func (m *Model) parts() ensemble {
+	parts, _ := m.classifier.Classifier.(ensemble)
+	return parts
+}
+
 // MadeOf returns the parts of a model of the kind Auto, such as "one linear model" or
 // "2 models: linear (70%) and boost (30%)". For others it is empty.
 func (m *Model) MadeOf() string {
-	parts, _ := m.classifier.Classifier.(ensemble)
-	switch len(parts) {
+	if m.within == nil || m.within.parts.String() == m.parts().String() {
+		return m.parts().String()
+	}
+	return fmt.Sprintf("%s for later dates, and otherwise %s", m.parts(), m.within.parts)
+}
+
+func (m ensemble) String() string {
+	switch len(m) {
 	case 0:
 		return ""
 	case 1:
-		return "one " + parts[0].Kind + " model"
+		return "one " + m[0].Kind + " model"
 	}
 	var words []string
 	sum := 0.0 // round the running sum rather than each share, so that the percentages add up to 100
-	for _, p := range slices.SortedStableFunc(slices.Values(parts), func(a, b part) int { return cmp.Compare(b.Share, a.Share) }) {
+	for _, p := range slices.SortedStableFunc(slices.Values(m), func(a, b part) int { return cmp.Compare(b.Share, a.Share) }) {
 		words = append(words, fmt.Sprintf("%s (%.0f%%)", p.Kind, math.Round(sum+100*p.Share)-math.Round(sum)))
 		sum += 100 * p.Share
 	}
-	return fmt.Sprintf("%d models: %s", len(parts), phrase.And(words, 12))
+	return fmt.Sprintf("%d models: %s", len(m), phrase.And(words, 12))
 }
 
 func (m ensemble) Size() (columns, labels int) { return m[0].Size() }
@@ -80,8 +102,8 @@ type savedPart struct {
 	Classifier json.RawMessage `json:"classifier"`
 }
 
-// loadEnsemble decodes and validates an ensemble from untrusted input.
-func loadEnsemble(b []byte) (ensemble, error) {
+// loadEnsemble decodes and validates an ensemble from untrusted input. It takes the models of the kinds that shared has from there.
+func loadEnsemble(b []byte, shared ensemble) (ensemble, error) {
 	damaged := errors.New("this auto model is damaged: its parts don't match")
 	var saved [8]*savedPart // an array, because a hostile file could make a slice fill the memory
 	if err := json.Unmarshal(b, &saved); err != nil {
@@ -93,11 +115,13 @@ func loadEnsemble(b []byte) (ensemble, error) {
 		if s == nil {
 			break
 		}
-		c, err := algorithms.Load(s.Kind, s.Classifier)
-		if err != nil {
-			return nil, err
+		if s.withWords = shared.modelOf(s.Kind); s.withWords == nil {
+			c, err := algorithms.Load(s.Kind, s.Classifier)
+			if err != nil {
+				return nil, err
+			}
+			s.withWords = newWithWords(c, s.Vocabulary)
 		}
-		s.withWords = newWithWords(c, s.Vocabulary)
 		m, sum = append(m, s.part), sum+s.Share
 		if !s.fits(m.Size()) {
 			return nil, damaged

@@ -178,7 +178,7 @@ func (m *Model) refit(ctx context.Context, d algorithms.Data) (algorithms.Classi
 // candidate algorithms take part with their default weights.
 func (m *Model) sameEnsemble(d algorithms.Data) *ensembleSearch {
 	c := &ensembleSearch{data: d}
-	parts, _ := m.classifier.Classifier.(ensemble)
+	parts := m.parts()
 	for _, k := range candidates(d, algorithms.Options{}) {
 		if i := slices.IndexFunc(parts, func(p part) bool { return p.Kind == k.Kind }); i >= 0 {
 			k.Share, k.Calibration = parts[i].Share, parts[i].Calibration

@@ -3,6 +3,7 @@ package train
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 
 	"gonum.org/v1/gonum/floats"
@@ -56,7 +57,7 @@ func FindTimeOrder(ctx context.Context, t *dataset.Dataset) *TimeOrder {
 // candidateOrders returns the orders in which t's rows may have been recorded.
 func candidateOrders(t *dataset.Dataset) (orders []*TimeOrder) {
 	rows := sampleOf(t.Len(), t.Len())
-	if dates, name := t.Dates(); dates != nil && !ml.IsBirthday(name) {
+	if dates, name := t.Dates(); dates != nil && !ml.IsBirthday(name) && !isShuffled(dates) {
 		byDate := slices.Clone(rows)
 		slices.SortStableFunc(byDate, func(a, b int) int { return cmp.Compare(dates[a], dates[b]) })
 		orders = append(orders, &TimeOrder{FollowsDates: true, series: [][]int{byDate}, units: t.Units})
@@ -66,6 +67,27 @@ func candidateOrders(t *dataset.Dataset) (orders []*TimeOrder) {
 	}
 	runs := t.SortedRuns()
 	return append(orders, &TimeOrder{series: groupBy(rows, func(row int) int { return int(runs[row]) }), units: t.Units})
+}
+
+// isShuffled reports whether the order of the rows has nothing to do with their dates, even within groups. Such a table was
+// probably split at random, so the rows to predict lie within its period.
+func isShuffled(dates []float64) bool {
+	const significance = 4 // standard deviations
+	dates = slices.DeleteFunc(slices.Clone(dates), math.IsNaN)
+	sorted := slices.Sorted(slices.Values(dates))
+	ranks := make([]float64, len(dates))
+	trend := 0.0 // rises minus falls; finds many short series, whose dates need not be correlated
+	for i, date := range dates {
+		rank, _ := slices.BinarySearch(sorted, date)
+		ranks[i] = float64(rank)
+		trend += float64(cmp.Compare(date, dates[max(0, i-1)]))
+	}
+	if len(dates) < minOrderedRows {
+		return false
+	}
+	n := float64(len(dates))
+	correlation := stat.Correlation(ranks[1:], ranks[:len(ranks)-1], nil)
+	return math.Abs(trend) < significance*math.Sqrt(n/3) && math.Abs(correlation) < significance/math.Sqrt(n)
 }
 
 // sample returns one row of each unit, and their order as indexes into that list. Of a large table it takes stretches of

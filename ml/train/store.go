@@ -42,7 +42,8 @@ type modelFile[Card, Classifier any] struct {
 	Classifier  Classifier  `json:"classifier"`
 	MinRows     int         `json:"min_rows,omitempty"`
 
-	Spelling ml.Spelling `json:"spelling,omitzero"`
+	Spelling ml.Spelling  `json:"spelling,omitzero"`
+	Within   *savedWithin `json:"within,omitempty"`
 }
 
 // KeepsRows reports whether the rows that the model was fitted on can be read from its file. A file cannot lie about
@@ -62,7 +63,7 @@ func (m *Model) WithoutFingerprints() *Model {
 func (m *Model) SaveCopy(w io.Writer) error { return m.WithoutFingerprints().Save(w) }
 
 // Save writes the model as a file that Load reads.
-func (m *Model) Save(w io.Writer) error {
+func (m *Model) Save(w io.Writer) (err error) {
 	f := modelFile[ml.Card, algorithms.Classifier]{
 		Format:      fileFormat,
 		Version:     modelfile.Format,
@@ -73,6 +74,11 @@ func (m *Model) Save(w io.Writer) error {
 		Vocabulary:  m.classifier.Vocabulary,
 		Classifier:  m.classifier.Classifier,
 		Spelling:    m.card.Spelling,
+	}
+	if m.within != nil {
+		if f.Within, err = m.within.save(m.parts()); err != nil {
+			return err
+		}
 	}
 	b, err := json.Marshal(f)
 	if err != nil {
@@ -124,6 +130,11 @@ func Load(r io.Reader) (*Model, error) {
 	if err := m.check(); err != nil {
 		return nil, fmt.Errorf("the model file is damaged: %w", err)
 	}
+	if f.Within != nil {
+		if m.within, err = f.Within.load(m); err != nil {
+			return nil, err
+		}
+	}
 	m.isSmall = m.hasSmallTable()
 	return m, nil
 }
@@ -131,7 +142,7 @@ func Load(r io.Reader) (*Model, error) {
 func loadClassifier(card ml.Card, b []byte) (algorithms.Classifier, error) {
 	if len(card.Labels) != 1 {
 		if card.Kind == Auto {
-			return loadEnsemble(b)
+			return loadEnsemble(b, nil)
 		}
 		return algorithms.Load(card.Kind, b)
 	}

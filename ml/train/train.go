@@ -47,8 +47,9 @@ type Model struct {
 	encoder     *ml.Encoder
 	classifier  *withWords
 	calibration calibration
-	trained     []uint32 // fingerprints of the rows that it was fitted on, sorted
-	minRows     int      // see Options.MinRows
+	within      *withinPeriod // replaces classifier and calibration for some rows; may be nil
+	trained     []uint32      // fingerprints of the rows that it was fitted on, sorted
+	minRows     int           // see Options.MinRows
 
 	// The following fields are not saved in the model file.
 	params    map[string]float64            // the hyperparameters, for refitting
@@ -118,6 +119,9 @@ func New(ctx context.Context, t *dataset.Dataset, o Options) (*Model, error) {
 	importance := newPermutationTest(t, data)
 	m.order = FindTimeOrder(ctx, t)
 	m.card.ConsecutiveFolds = m.order != nil
+	if o.Kind == Auto {
+		m.within = m.newWithinPeriod(t, later)
+	}
 	if len(data.X) >= veryLarge {
 		debug.FreeOSMemory() // the table is not needed any more
 	}
@@ -197,11 +201,14 @@ func (m *Model) fitKind(ctx context.Context, data algorithms.Data, later *timeSp
 	return err
 }
 
+// uncalibrated is the calibration of a model that has no probabilities to calibrate.
+var uncalibrated = calibration{Even: 0.05, Power: 1}
+
 type calibrator func(probabilities [][]float64, y []int) calibration
 
 // measure calibrates the model on its out-of-fold predictions, and writes their scores on the card.
 func (m *Model) measure(answers [][]float64, truth algorithms.Data, later *timeSplit, calibrate calibrator) {
-	m.calibration = calibration{Even: 0.05, Power: 1}
+	m.calibration = uncalibrated
 	for i := range truth.Numbers {
 		answers[i][0] = m.card.Number.Clamp(answers[i][0])
 	}
@@ -277,13 +284,30 @@ func inParts(ctx context.Context, n int, do func(start, end int)) error {
 	return ctx.Err()
 }
 
-// predict writes the prediction for rows[i] to out[i]. It calls the classifier only once.
+// predict writes the prediction for rows[i] to out[i]. It calls each classifier only once.
 func (m *Model) predict(rows []ml.Row, out []ml.Prediction) {
-	xs := make([][]float64, 0, len(rows))
-	texts := make([][]string, 0, len(rows))
-	asked := make([]int, 0, len(rows))
+	var within []int
+	others := make([]int, 0, len(rows))
 	for i, row := range rows {
-		x, words, problem := m.encoder.Encode(row)
+		if m.within.contains(row) {
+			within = append(within, i)
+		} else {
+			others = append(others, i)
+		}
+	}
+	m.predictWith(m.classifier.Predict, m.calibration, rows, others, out)
+	if within != nil {
+		m.predictWith(m.within.parts.Predict, m.within.Calibration, rows, within, out)
+	}
+}
+
+// predictWith is like predict for the rows with the given indexes.
+func (m *Model) predictWith(predict func([][]float64, [][]string) [][]float64, c calibration, rows []ml.Row, indexes []int, out []ml.Prediction) {
+	xs := make([][]float64, 0, len(indexes))
+	texts := make([][]string, 0, len(indexes))
+	asked := make([]int, 0, len(indexes))
+	for _, i := range indexes {
+		x, words, problem := m.encoder.Encode(rows[i])
 		if problem != "" {
 			out[i].Abstain = problem
 			continue
@@ -294,10 +318,10 @@ func (m *Model) predict(rows []ml.Row, out []ml.Prediction) {
 	if len(xs) == 0 {
 		return
 	}
-	for k, p := range m.classifier.Predict(xs, texts) {
+	for k, p := range predict(xs, texts) {
 		i := asked[k]
 		if m.card.Number == nil {
-			m.calibration.apply(p, p)
+			c.apply(p, p)
 		}
 		if math.IsNaN(slices.Max(p)) {
 			out[i].Abstain = "this model is damaged: retrain it"
