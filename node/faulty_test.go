@@ -321,7 +321,7 @@ func TestNotConfidentIfHeaviestVoterIsSuspect(t *testing.T) {
 		ana.For = api.ForAnyone
 		asker := runAll(t, t.TempDir(), ana, owner(t, "bo", houseTable(houses(1200, 2), 2.2)))[0]
 		settledWeights(t, asker)
-		if c := reply(t, asker, "area=100&rooms=3&town=north"); c.Clear || !strings.HasPrefix(c.Doubt, "bo has the most weight") {
+		if c := reply(t, asker, "area=100&year=1990"); c.Clear || !strings.HasPrefix(c.Doubt, "bo has the most weight") {
 			t.Errorf("%s: %q", c.Summary, c.Doubt)
 		}
 	})

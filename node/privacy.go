@@ -46,6 +46,7 @@ func (c Config) card() team.Card {
 	if t := c.Table; t != nil && t.Len() >= c.MinRows {
 		card.StatesPersons = t.Persons != nil
 		card.Skew = weight.ClassImbalance(t.Y, len(t.Labels))
+		card.Minor = compare.MinorClasses(t.Labels, t.Y)
 		if !card.IsImageModel() {
 			card.Spare = heldout.UnusedColumns(c.Model, t)
 			card.Standard = compare.Standardised(t.Columns, t.Len(), t.Row)

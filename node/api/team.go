@@ -152,6 +152,8 @@ type Card struct {
 
 	ColumnarTable bool `json:"columnar_table,omitempty" description:"POST /consensus/table also takes the CLI's binary tables"`
 
+	Unconfirmed []string `json:"unconfirmed_classes,omitempty" description:"classes of teammates that may be other codes for this node's"`
+
 	PersonColumn string `json:"person_column,omitempty" description:"the person column, if it was recognised and not stated; needs the password"`
 
 	OwnNames ml.Spelling `json:"own_names,omitzero" description:"for Iris, the names in this node's table that differ from target and classes"`

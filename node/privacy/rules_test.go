@@ -52,7 +52,7 @@ func digits(most int) rule {
 var rules = map[string]map[string]rule{
 	"team.Card": {
 		"Folds": setting, "Digest": digest, "Skew": digits(2), "Standard": name, "Credit": name,
-		"Order": digest, "Spare": name, "HandsOut": digest, "LentAnswers": ofAll,
+		"Order": digest, "Spare": name, "HandsOut": digest, "LentAnswers": ofAll, "Minor": label,
 	},
 	"compare.Signature":    {"Frequency": digest, "Size": digest},
 	"team.RowIDs":          {"Column": name},
@@ -61,7 +61,8 @@ var rules = map[string]map[string]rule{
 	"rowmatch.Split":       {"Column": name, "Category": common, "Inside": digits(2), "Outside": digits(2)},
 	"team.Edition":         {"Run": setting, "Change": setting},
 	"team.LeakCheck":       {"Leak": setting, "Cells": digest, "Loss": digits(2)}, // see also TestColumnDigestIgnoresOnlyDroppedCells
-	"api.Card":             {"Name": name, "Version": setting, "For": setting, "Role": setting, "ID": name, "PersonColumn": name, "Classes": label},
+	"api.Card": {"Name": name, "Version": setting, "For": setting, "Role": setting, "ID": name, "PersonColumn": name, "Classes": label,
+		"Unconfirmed": label},
 	"ml.Card": {
 		"Kind": setting, "Asks": setting, "PatienceS": setting, "MaxRows": setting, "Least": setting,
 		"Target": name, "LeftOut": name, "Labels": label,

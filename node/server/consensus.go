@@ -187,8 +187,12 @@ func (s *Server) finishRound(c *gin.Context, r *consensus.Round, quorum int) (an
 		return answer, nil
 	}
 	missing := cmp.Or(reply.Absent(r), "there are no other members")
-	p := problem(http.StatusServiceUnavailable, fmt.Sprintf(
-		"only %d voted, but the quorum is %d: %s. Try again later, or lower the quorum.", r.Counted(), quorum, missing))
+	fix := "Try again later, or lower the quorum."
+	isExcluded := func(m *team.Member) bool { return m.OtherTask != "" }
+	if known := r.View.Known(); len(slices.DeleteFunc(slices.Clone(known), isExcluded)) < min(quorum, len(known)) {
+		fix = "Otherwise, lower the quorum." // waiting does not end an exclusion
+	}
+	p := problem(http.StatusServiceUnavailable, fmt.Sprintf("only %d voted, but the quorum is %d: %s. %s", r.Counted(), quorum, missing, fix))
 	if answer != nil {
 		p.Votes = answer.Votes
 	}

@@ -42,6 +42,7 @@ type Member struct {
 	CardPending       bool     // the member's current card has not arrived yet
 	restarted         bool     // the model card predates the member's restart, so only the lent copy of its old model may vote
 	HasOtherFeatures  bool     // its model would misread this node's rows, so only its lent predictions may vote
+	unconfirmed       []string // see View.UnconfirmedClasses
 	tableDigest       string   // Digest, or this node's if Match is SameIDs
 	HasNamesake       bool     // see findNamesakes
 	hasUnfitLentModel bool     // Lent is nil because the copy has other columns or labels than the card
@@ -91,6 +92,7 @@ type Card struct {
 	Folds    string   `json:"folds,omitempty"`    // whether it has out-of-fold predictions, such as FoldsReady
 	Skew     float64  `json:"skew,omitempty"`     // class imbalance of the table: see weight.ClassImbalance
 	Standard []string `json:"standard,omitempty"` // names of the standardised columns
+	Minor    []string `json:"minor,omitempty"`    // see compare.MinorClasses
 
 	Signature compare.Signature `json:"signature,omitzero"` // of a wide table without column names
 

@@ -87,10 +87,12 @@ func excludeConflicts(all []*Member) {
 		if i == 0 || !m.SharesTask() || m.IsTrusted {
 			continue
 		}
+		files[i].IsMatchedByID = m.LentInUse.IsPredictions() && all[0].RowIDs.Matches(m.RowIDs)
+		m.unconfirmed = compare.UnconfirmedClasses(files, files[i])
 		why := compare.TargetConflict(files, files[i])
 		if why == "" {
 			why = compare.FeatureConflict(files, files[i])
-			if why != "" && m.LentInUse.IsPredictions() && all[0].RowIDs.Matches(m.RowIDs) {
+			if why != "" && files[i].IsMatchedByID {
 				m.HasOtherFeatures = true // its predictions are looked up by id, and need no feature
 				continue
 			}
@@ -100,6 +102,15 @@ func excludeConflicts(all []*Member) {
 			m.OtherTask = why + ". If both tables are right as they are, overrule this with --trust"
 		}
 	}
+}
+
+// UnconfirmedClasses returns the classes of voters that may be other codes for this node's, although nothing proves it.
+func (v *View) UnconfirmedClasses() (classes []string) {
+	for _, m := range v.Voters {
+		classes = append(classes, m.unconfirmed...)
+	}
+	slices.Sort(classes)
+	return slices.Compact(classes)
 }
 
 // mergeLabels returns the union of the voters' labels, and maps each member's labels to it. Spellings such as "Yes" and
@@ -183,6 +194,7 @@ func (m *Member) file() *compare.File {
 		f.CentroidColumns = m.Groups.ColumnsOf(m.Card.Card)
 	}
 	f.Signature = m.Signature
+	f.Minor = m.Minor
 	if m.IsImageModel() {
 		f.Card = f.ForDisplay()
 		f.Names = input.NamesOf(f.Columns)

@@ -127,7 +127,7 @@ func Build(f Facts) *View {
 		}
 		m.Factors = f.Learned.Factors(m, m.Mismatch, v.Members)
 		if m.OtherTask != "" {
-			if m.LentInUse != nil && m.LentInUse.Mailed {
+			if m.LentInUse != nil && m.LentInUse.Mailed && ml.ColumnKey(m.Target) != ml.ColumnKey(v.Self.Target) {
 				v.Notes = append(v.Notes, v.unfitExportNote(m))
 			}
 			continue
@@ -156,9 +156,10 @@ func Build(f Facts) *View {
 	return v
 }
 
-// unfitExportNote says why a member's exported model does not vote. Only the owner is told of another target.
+// unfitExportNote says why an exported model for another target does not vote, in the words of the finding, which
+// predictions show only for the same target. Only the owner is told of another target.
 func (v *View) unfitExportNote(m *Member) note.Note {
-	n := note.Warning("the exported model of %s does not vote: %s", m.Name, m.OtherTask)
+	n := note.Warning("%s does not vote here: %s", m.Name, m.OtherTask)
 	if v.HasOtherTarget(m) {
 		return n
 	}

@@ -12,7 +12,7 @@ import pytest
 from sklearn.compose import make_column_transformer
 from sklearn.impute import SimpleImputer
 from sklearn.inspection import permutation_importance
-from sklearn.linear_model import Ridge
+from sklearn.linear_model import LogisticRegression, Ridge
 from sklearn.pipeline import make_pipeline
 
 import caucus
@@ -128,6 +128,20 @@ def test_a_rescaled_column_keeps_the_vote(share: Share) -> None:
     expected = mail(share, parse_dates, id="Id")
     predictions, notes = ask(start(share, "ana", rescale(TRAIN), id="Id", with_="bo.caucus")[0], rescale(TEST))
     assert numpy.abs(predictions - expected).mean() < 0.2 and "another table" not in notes
+
+
+def test_a_lender_with_other_codes_and_features_is_excluded_with_one_warning(share: Share) -> None:
+    X, y = TRAIN.set_index("Id")[["area"]], (TRAIN.set_index("Id").price > 0) * 1
+    test = TEST.set_index("Id")[["area"]]
+    bo = share(LogisticRegression().fit(X + 5, y + 1), X + 5, y + 1, name="bo", id="Id", lend=test + 5)
+    bo.save("bo.caucus")
+    bo.close()
+    with warnings.catch_warnings(record=True) as caught:
+        warnings.simplefilter("always")
+        team = caucus.Classifier(share(LogisticRegression().fit(X, y), X, y, name="ana", id="Id", with_="bo.caucus"))
+        team.predict(test)
+    assert list(team.classes_) == [0, 1]
+    assert len({str(warning.message) for warning in caught if "does not vote" in str(warning.message)}) == 1
 
 
 def test_a_running_member_is_scored_on_the_rows_in_common(share: Share) -> None:

@@ -127,7 +127,7 @@ func (j *job) openInput(ctx context.Context) (err error) {
 	j.Layout.KeepEmptyRows = j.sample == nil // the output lines up with the input, but a submission needs an id in each row
 	if j.sample != nil {
 		j.sample.input = j.input.excerpt(j.Layout)
-		if err := j.checkPersons(ctx); err != nil {
+		if err := errors.Join(j.checkPersons(ctx), j.checkClasses()); err != nil {
 			return err
 		}
 	}

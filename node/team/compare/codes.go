@@ -16,21 +16,23 @@ import (
 // also rightly know different classes. The less the labels look like codes of each other, the more the rows must be alike.
 func otherCodes(files []*File, f *File) string {
 	own := files[0]
-	if len(own.Labels) < 2 || len(f.Labels) != len(own.Labels) || missing(f.Labels, own.Labels) == 0 {
-		return ""
+	mine, its := own.mainLabels(), f.mainLabels()
+	if !areRenumbered(mine, its) && areRenumbered(own.Labels, f.Labels) { // the first class is a minor one
+		mine, its = own.Labels, f.Labels
 	}
-	if slices.ContainsFunc(files, func(third *File) bool { return hasClassesOfBoth(third, own, f) }) {
+	if len(mine) != len(its) || !haveRivalClasses(files, f) {
 		return ""
 	}
 	var isRecoded bool
 	switch {
-	case areOtherTruthValues(own.Labels, f.Labels) || areAbbreviations(own.Labels, f.Labels):
+	case areOtherTruthValues(mine, its) || areAbbreviations(mine, its):
 		isRecoded = true
-	case areRenumbered(own.Labels, f.Labels) || areRenumbered(f.Labels, own.Labels):
+	case areClassesSharedOut(files, f):
+	case areRenumbered(mine, its):
 		distance, _ := rowDistance(own, f, anyColumn)
-		isRecoded = distance < maxRenumberedDistance
-	case haveDisjointLabels(files, f):
-		isRecoded = isOnePopulation(own, f)
+		isRecoded = len(mine) == 2 || f.IsMatchedByID || distance < maxRenumberedDistance
+	case missing(its, mine) == len(its):
+		isRecoded = f.IsMatchedByID || isOnePopulation(own, f)
 	}
 	if !isRecoded {
 		return ""
@@ -39,26 +41,63 @@ func otherCodes(files []*File, f *File) string {
 	return fmt.Sprintf(text, phrase.Excerpt(f.Labels, 5), phrase.Excerpt(own.Labels, 5))
 }
 
-// hasClassesOfBoth reports whether a third member tells a class that only a has from one that only b has.
-func hasClassesOfBoth(third, a, b *File) bool {
-	isOnlyIn := func(f, other *File) bool {
-		return slices.ContainsFunc(third.Labels, func(label string) bool {
-			return ml.MatchLabel(f.Labels, label) >= 0 && ml.MatchLabel(other.Labels, label) < 0
-		})
+// UnconfirmedClasses returns the classes of f that this node lacks, if they may be other codes for classes that f lacks.
+func UnconfirmedClasses(files []*File, f *File) []string {
+	if !haveRivalClasses(files, f) || areClassesSharedOut(files, f) {
+		return nil
 	}
-	return third.OtherTask == "" && isOnlyIn(a, b) && isOnlyIn(b, a)
+	isOwn := func(label string) bool { return ml.MatchLabel(files[0].Labels, label) >= 0 }
+	return slices.DeleteFunc(f.mainLabels(), isOwn)
 }
 
-// haveDisjointLabels reports whether f has as many labels as this node, but none of them. It is false if a third member
-// has yet others, as when a team shares out the classes.
-func haveDisjointLabels(files []*File, f *File) bool {
-	own, n := files[0], len(f.Labels)
-	if n < 2 || n != len(own.Labels) || missing(f.Labels, own.Labels) < n {
+// MinorClasses returns the sorted classes that have far fewer rows than the second largest, such as a stray code. y has
+// the index in labels of each row's class.
+func MinorClasses(labels []string, y []int) (minor []string) {
+	counts := make([]int, len(labels))
+	for _, class := range y {
+		counts[class]++
+	}
+	ascending := slices.Sorted(slices.Values(counts))
+	for class, label := range labels {
+		if minorFactor*counts[class] < ascending[max(len(labels)-2, 0)] {
+			minor = append(minor, label)
+		}
+	}
+	slices.Sort(minor)
+	return minor
+}
+
+// mainLabels returns a copy of the labels without the minor classes.
+func (f *File) mainLabels() []string {
+	isMinor := func(label string) bool { _, is := slices.BinarySearch(f.Minor, label); return is }
+	return slices.DeleteFunc(slices.Clone(f.Labels), isMinor)
+}
+
+// haveRivalClasses reports whether f and this node each have a class that the other lacks, and no third member has both.
+func haveRivalClasses(files []*File, f *File) bool {
+	mine, its := files[0].mainLabels(), f.mainLabels()
+	if min(len(mine), len(its)) < 2 || missing(mine, its) == 0 || missing(its, mine) == 0 || hasSameClasses(files[0], f) {
 		return false
 	}
 	return !slices.ContainsFunc(files, func(third *File) bool {
-		return third.OtherTask == "" && missing(third.Labels, own.Labels) > 0 && missing(third.Labels, f.Labels) > 0
+		labels := third.mainLabels()
+		unknown := missing(labels, slices.Concat(mine, its))
+		return third.OtherTask == "" && missing(labels, mine) > unknown && missing(labels, its) > unknown
 	})
+}
+
+// areClassesSharedOut reports whether a third member has a class that neither f nor this node has.
+func areClassesSharedOut(files []*File, f *File) bool {
+	known := slices.Concat(files[0].Labels, f.Labels)
+	return slices.ContainsFunc(files, func(third *File) bool {
+		return third.OtherTask == "" && missing(third.mainLabels(), known) > 0
+	})
+}
+
+// haveDisjointLabels reports whether f has as many labels as this node, but none of them, and no third member explains that.
+func haveDisjointLabels(files []*File, f *File) bool {
+	n := len(f.mainLabels())
+	return n > 0 && n == len(files[0].mainLabels()) && len(UnconfirmedClasses(files, f)) == n
 }
 
 var truthValues = [][]string{{"no", "yes"}, {"n", "y"}, {"false", "true"}, {"f", "t"}}
@@ -89,7 +128,7 @@ func countLonger(words []string, prefix string) (n int) {
 	return n
 }
 
-// areRenumbered reports whether a counts its classes from 0, and b counts them from 1, or has -1 and 1.
+// areRenumbered reports whether one list counts its classes from 0, and the other counts as many from 1, or has -1 and 1.
 func areRenumbered(a, b []string) bool {
 	countsFrom := func(labels []string, first int) bool {
 		for i := range labels {
@@ -99,14 +138,21 @@ func areRenumbered(a, b []string) bool {
 		}
 		return true
 	}
+	if !countsFrom(a, 0) {
+		a, b = b, a
+	}
 	isSigned := len(b) == 2 && missing([]string{"-1", "1"}, b) == 0
-	return countsFrom(a, 0) && (countsFrom(b, 1) || isSigned)
+	return len(a) == len(b) && countsFrom(a, 0) && (countsFrom(b, 1) || isSigned)
 }
 
 // isOnePopulation reports whether two tables have the same rows but for sampling error, even in the features that tell
 // their classes apart. Other classes would have moved those. Any feature of an image does.
 func isOnePopulation(a, b *File) bool {
-	separatesClasses := func(c ml.Column) bool { return c.Picture || c.Tells >= minTells }
+	least := minTells
+	if len(a.mainLabels()) == 2 {
+		least = minBinaryTells
+	}
+	separatesClasses := func(c ml.Column) bool { return c.Picture || c.Tells >= least }
 	overall, _ := rowDistance(a, b, anyColumn)
 	inKeyFeatures, isKnown := rowDistance(a, b, separatesClasses)
 	return isKnown && max(overall, inKeyFeatures) < maxSampleDistance

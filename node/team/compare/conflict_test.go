@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/node/team/compare"
 )
@@ -46,7 +47,10 @@ func TestOtherCodesExcludeButOtherClassesDoNot(t *testing.T) {
 		{name: "capitals", ana: "no yes", bo: "No Yes"},
 		{name: "an extra class", ana: "0 1", bo: "0 1 2"},
 		{name: "one class each", ana: "0", bo: "1", first: 1},
-		{name: "the next two classes", ana: "0 1", bo: "1 2", first: 1},
+		{name: "counted from 1 at another site", ana: "0 1", bo: "1 2", first: 1, isExcluded: true},
+		{name: "other numbers", ana: "0 1", bo: "2 4", isExcluded: true},
+		{name: "the next three classes", ana: "0 1 2", bo: "1 2 3", first: 1},
+		{name: "two classes each in a larger team", ana: "0 1", bo: "1 2", cy: "2 3", first: 1},
 		{name: "two other classes", ana: "small large", bo: "huge giant", first: 2},
 		{name: "a third member has all classes", ana: "0 1", bo: "1 2", cy: "0 1 2"},
 		{name: "three share out the classes", ana: "a b", bo: "c d", cy: "e f"},
@@ -64,6 +68,58 @@ func TestOtherCodesExcludeButOtherClassesDoNot(t *testing.T) {
 				files[0], files[1] = files[1], files[0]
 			}
 		})
+	}
+}
+
+func TestStrayClassHidesNoOtherCodes(t *testing.T) {
+	coded := func(stray string, labels ...string) *compare.File {
+		csv := "size,kind\n"
+		for i := range 100 {
+			csv += fmt.Sprintf("%d,%s\n", i%7, labels[i%len(labels)])
+		}
+		return read(t, csv+"3,"+stray+"\n")
+	}
+	for name, files := range map[string][]*compare.File{
+		"the teammate's":   {coded("0", "0", "1"), coded("9", "1", "2")},
+		"this node's":      {coded("9", "0", "1"), coded("1", "1", "2")},
+		"a third member's": {coded("0", "0", "1"), coded("1", "1", "2"), coded("2", "0", "1")},
+	} {
+		if why := conflict(files...); !strings.Contains(why, "codes for the same classes") {
+			t.Errorf("%s: got %q", name, why)
+		}
+	}
+	if why := conflict(coded("2", "0", "1"), coded("0", "1", "2")); why != "" {
+		t.Errorf("the same classes in other shares: %s", why)
+	}
+}
+
+func TestLenderOfTheSameRowsNeedsNoSimilarFeatures(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 1))
+	for _, labels := range []string{"1 2 3", "a b c"} {
+		lender := flowers(t, random, 5, strings.Fields(labels)...)
+		lender.IsMatchedByID = true
+		if conflict(flowers(t, random, 0, "0", "1", "2"), lender) == "" {
+			t.Errorf("%s votes", labels)
+		}
+	}
+}
+
+func TestOnlyAUnitThatMattersExcludes(t *testing.T) {
+	for _, c := range []struct {
+		name       string
+		ana, bo    ml.Column
+		tells      int
+		isExcluded bool
+	}{
+		{"a needed feature", numbers("lot", 180, 400, 1070), numbers("lot", 1940, 4300, 11500), 30, true},
+		{"an unmeasured one", numbers("lot", 180, 400, 1070), numbers("lot", 1940, 4300, 11500), 0, true},
+		{"a needless one", numbers("lot", 180, 400, 1070), numbers("lot", 1940, 4300, 11500), 1, false},
+		{"new and old customers", numbers("tenure", 1, 4, 6), numbers("tenure", 25, 48, 72), 30, false},
+	} {
+		c.bo.Tells = c.tells
+		if why := conflict(file("ana", c.ana), file("bo", c.bo)); (why != "") != c.isExcluded {
+			t.Errorf("%s: got %q", c.name, why)
+		}
 	}
 }
 
@@ -104,6 +160,7 @@ func TestUnnamedFeaturesMustMeanTheSame(t *testing.T) {
 		{"columns that are all alike", noise(), noise(), false},
 		{"the same measurements", measurements(10, 20, 30, 40), measurements(10, 20, 30, 40), false},
 		{"one differs at another site", measurements(10, 20, 30, 40), measurements(10, 20, 30, 48), false},
+		{"all are larger at another site", measurements(10, 20, 30, 40), measurements(15, 25, 35, 45), false},
 		{"two are swapped", measurements(10, 20, 30, 40), measurements(10, 30, 20, 40), true},
 		{"other measurements", measurements(10, 20, 30, 40), measurements(25, 50, 70, 40), true},
 	} {

@@ -24,6 +24,9 @@ type File struct {
 	OtherTask  string                   // why the member cannot vote with this node; empty if it can
 	Doubt      Mismatch
 
+	Minor         []string // see MinorClasses
+	IsMatchedByID bool     // it lends predictions for this node's rows, whatever its own features are
+
 	Centroids       *centroids.Set // nil without a table
 	CentroidColumns []ml.Column    // what the centroids refer to
 	Signature       Signature

@@ -136,6 +136,7 @@ func TestFindingsInATeam(t *testing.T) {
 		{"other rows", "", []*compare.File{file("bo", lb, numbers("height", 200, 220, 240))}},
 		{"one label more", "", []*compare.File{with(file("bo", lb), "no yes very", "", "")}},
 		{"other labels", "bo has the classes ja, nein, and you have no, yes.", []*compare.File{with(file("bo"), "ja nein", "", "")}},
+		{"initials, said once", "bo has the classes N, Y,", []*compare.File{with(file("bo"), "N Y", "", "")}},
 		{"labels are shared out", "", []*compare.File{with(file("bo"), "a b", "", ""), with(file("cy"), "c d", "", "")}},
 		{"the exam knows more", "bo has other codes", []*compare.File{with(file("bo"), "ja nein", "", "has other codes")}},
 		{"no vote", "bo does not vote here: grams", []*compare.File{with(file("bo", lb), "no yes", "grams", "")}},

@@ -22,10 +22,13 @@ const (
 	maxInvertedAUC = 0.4
 
 	// Thresholds for telling other codes for the same classes from other classes. See rowDistance for the unit.
-	maxRenumberedDistance = 0.5  // for labels that count from 0 and from 1
-	maxSampleDistance     = 0.15 // for any other labels
-	minTells              = 10   // percent of the target that a feature explains, if classes differ clearly in it
-	rangeDeviations       = 5    // a published range spans at most about so many standard deviations
+	maxRenumberedDistance = 0.5 // for three or more labels that count from 0 and from 1
+	maxSampleDistance     = 0.2 // for any other labels
+	minTells              = 10  // percent of the target that a feature explains, if classes differ clearly in it
+	minBinaryTells        = 3   // the same for two classes, which are less often a part of many
+	rangeDeviations       = 5   // a published range spans at most about so many standard deviations
+
+	minorFactor = 10 // the second largest class has over so many times the rows of a minor one
 
 	minApartColumns = 3 // so many unnamed columns with other values are no difference between sites
 )

@@ -112,6 +112,9 @@ func areDates(texts, dates *ml.Column) bool {
 // otherSpellings finds labels of two files that differ only in a plural ending or in word separators. It does no fuzzier
 // matching, since labels that differ in one letter are too often different classes.
 func otherSpellings(files []*File, f *File) (found []api.Difference) {
+	if possibleCodes(files, f) != nil { // that names all classes
+		return nil
+	}
 	own, byForm := files[0], map[string]string{}
 	for _, mine := range own.Labels {
 		for _, form := range wordForms(mine) {

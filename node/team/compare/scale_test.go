@@ -51,7 +51,7 @@ func fileOf(t *dataset.Dataset) *compare.File {
 	f := &compare.File{
 		Card: card, Name: "bo", Names: input.NamesOf(card.Columns), Constant: t.Constant, IsConstant: func(string) bool { return false },
 		HasTable: true, Standard: compare.Standardised(t.Columns, t.Len(), t.Row), Signature: compare.NewSignature(t.Columns, t),
-		Centroids: centroids.FromDataset(t, ml.MinRows, whole),
+		Centroids: centroids.FromDataset(t, ml.MinRows, whole), Minor: compare.MinorClasses(t.Labels, t.Y),
 	}
 	if f.Centroids != nil {
 		f.CentroidColumns = f.Centroids.ColumnsOf(card)

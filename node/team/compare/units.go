@@ -8,6 +8,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/input"
 )
 
 // Thresholds for detecting that two members measure a column in different units. In the benchmark (docs/development/decisions), they
@@ -100,7 +101,7 @@ func otherUnits(files []*File, f *File) (found []api.Difference) {
 	return found
 }
 
-// otherFeatureUnit returns why a feature surely has another unit in f than in this node's file, files[0], or "".
+// otherFeatureUnit returns why a feature that f needs surely has another unit than in this node's file, files[0], or "".
 func otherFeatureUnit(files []*File, f *File) string {
 	own := files[0]
 	if haveOneClassEach(own, f) {
@@ -109,12 +110,35 @@ func otherFeatureUnit(files []*File, f *File) string {
 	for j := range own.Columns {
 		a, b := &own.Columns[j], f.column(own.Columns[j].Name, own)
 		times := unitFactor(a, b)
-		isSureIfAlike := times >= sureUnitFactor && areDisjoint(a, b) && hasSameClasses(own, f) && hasSimilarRows(own, f)
+		if times < sureUnitFactor || !f.mayRelyOn(b) {
+			continue
+		}
+		isSureIfAlike := areDisjoint(a, b) && !mayBeOneCount(a, b) && hasSimilarTarget(own, f) && hasSimilarRows(own, f)
 		if (times >= hugeUnitFactor || isSureIfAlike) && areBothEndsScaled(a, b) && !liesBetween(files, a, b) {
 			return fmt.Sprintf(scaleConflict, a.Name, values(b), values(a), unitHint)
 		}
 	}
 	return ""
+}
+
+// mayRelyOn reports whether f's model needs a column, or that was not measured.
+func (f *File) mayRelyOn(c *ml.Column) bool { return c.Tells == 0 || input.IsKeyFeature(f.Card, *c) }
+
+// mayBeOneCount reports whether two ranges may be the start and a later stretch of one count, as of days or months.
+func mayBeOneCount(a, b *ml.Column) bool {
+	hasFraction := func(x float64) bool { return x != math.Trunc(x) }
+	startsNearZero := min(a.Min, b.Min) <= max(1, min(a.Max, b.Max)/10)
+	return startsNearZero && !slices.ContainsFunc([]float64{a.Min, a.Max, b.Min, b.Max}, hasFraction)
+}
+
+// hasSimilarTarget reports whether two tables have the same classes, or targets of one size. A kiosk has fewer visitors
+// than a market, but also lower sales.
+func hasSimilarTarget(own, f *File) bool {
+	a, b := own.targetRange(), f.targetRange()
+	if hasRange(a) && hasRange(b) {
+		return !areDisjoint(a, b)
+	}
+	return hasSameClasses(own, f)
 }
 
 // areDisjoint reports whether two ranges have no value in common. Sizes of towns or firms overlap even if they differ tenfold.

@@ -45,13 +45,29 @@ func hasMisplacedColumns(own, f *File) bool {
 			its = append(its, b)
 		}
 	}
-	moved := 0
-	for _, a := range mine {
-		if slices.ContainsFunc(its, func(b *ml.Column) bool { return isSimilar(a, b) }) {
+	moved, unrelated := 0, 0
+	for j, a := range mine {
+		if hasSimilar(its, a) && hasSimilar(mine, its[j]) {
 			moved++
 		}
+		if !mayBeShifted(a, its[j]) {
+			unrelated++
+		}
 	}
-	areMostApart := len(mine) >= minApartColumns && 2*len(mine) > shared
+	areMostApart := len(mine) >= minApartColumns && 2*len(mine) > shared && 2*unrelated > len(mine)
 	areMostMoved := moved >= 2 && 2*moved > len(mine)
 	return areMostApart || areMostMoved
+}
+
+func hasSimilar(columns []*ml.Column, c *ml.Column) bool {
+	return slices.ContainsFunc(columns, func(other *ml.Column) bool { return isSimilar(c, other) })
+}
+
+// mayBeShifted reports whether two ranges may be parts of one population, as small and large diamonds are: their widths
+// are comparable, and the gap between them is at most twice the wider one.
+func mayBeShifted(a, b *ml.Column) bool {
+	wider := max(a.Max-a.Min, b.Max-b.Min)
+	narrower := min(a.Max-a.Min, b.Max-b.Min)
+	gap := max(a.Min, b.Min) - min(a.Max, b.Max)
+	return gap <= 2*wider && wider < sureUnitFactor*narrower
 }
