@@ -33,6 +33,7 @@ func (s *Server) card(c *gin.Context) (any, error) {
 	reply := api.Card{Name: s.Team.Folder.Name(), Version: s.Version, For: v.Asked.For, Card: card.ForDisplay(), Classes: v.Labels}
 	reply.Role, reply.ID = v.Role, v.Self.IDColumn()
 	reply.OwnNames = v.Schema.Spelling
+	reply.Unconfirmed = v.UnconfirmedClasses()
 	reply.External = v.Asked.HasExternalVoter()
 	reply.Columnar = !card.IsImageModel()
 	reply.ColumnarTable = reply.Columnar
