@@ -12,7 +12,7 @@ import (
 // checkClasses refuses a submission with a teammate's classes that may be other codes for this node's, unless the sample has them.
 func (j *job) checkClasses() error {
 	unknown := slices.DeleteFunc(slices.Clone(j.card.Unconfirmed), j.sample.hasClass)
-	if len(unknown) == 0 || j.options.Here {
+	if len(unknown) == 0 {
 		return nil
 	}
 	const text = "a teammate has classes that neither your table nor %s has: %s. If they are codes for yours, use the same labels. " +
