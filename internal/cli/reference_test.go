@@ -197,6 +197,7 @@ If a new table lacks the column of --person, no centroids or categories leave un
 | --- | --- |
 | The node joins another team, by any link or token file, or leaves its own | Ends, even if the node had no teammate yet |
 | The table has another target, or none of its features, as after overwriting the file | Ends |
+| The table has a further column | Stays, but --send-rows leaves that column blank |
 | A removal replaces the team's token, or you rejoin the same team | Stays |
 | The start states it: as a flag, a variable, or in a --config file that the command names | Is given anew, for this task and for the team of this start's link |
 
@@ -209,7 +210,7 @@ If --answers lapses, --lend ends, so the model never takes the place of its pred
 | Change | Files |
 | --- | --- |
 | --here, --members-only, --groups, --name, "--lend=false", "--send-rows=false", the weighting | The node keeps its model and table, even if the file is edited or gone |
-| Any other, and "--here=false" with --test | It reads its files again. If one has changed or moved, or is a pipe, it refuses, and asks for a restart |
+| Any other, and "--here=false" with --test or --send-rows | It reads its files again. If one has changed or moved, or is a pipe, it refuses, and asks for a restart |
 | An upload, or the newest table that a teammate hands out | It reads that new data |
 
 Lent predictions are made again after a change of --groups. If the file of --answers has changed, they are withdrawn until a restart.
