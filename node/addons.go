@@ -166,6 +166,3 @@ var noAddOns = addOnStatus{
 	newTableNote:   func() string { return "" },
 	teamHasHandOut: func() bool { return false },
 }
-
-// SentColumns returns the columns that --send-rows sends. It is nil only if the node has no table that could be sent.
-func (c Config) SentColumns() []string { return c.sentColumns() }

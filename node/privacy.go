@@ -68,8 +68,8 @@ func (c Config) withheldFeatures() []string {
 	return privacy.DroppedFeatures(slices.Concat(c.Table.Columns, c.Table.Constant), names, nil)
 }
 
-// sentColumns returns the columns that --send-rows sends.
-func (c Config) sentColumns() []string {
+// SentColumns returns the columns that --send-rows sends. It is nil only if the node has no table that could be sent.
+func (c Config) SentColumns() []string {
 	if c.Table == nil || c.Model.Card().IsImageModel() {
 		return nil
 	}
@@ -79,7 +79,7 @@ func (c Config) sentColumns() []string {
 }
 
 // SampleDisclosure tells the owner what follows from --send-rows.
-func (c Config) SampleDisclosure() string { return privacy.SampleDisclosure(c.sentColumns()) }
+func (c Config) SampleDisclosure() string { return privacy.SampleDisclosure(c.SentColumns()) }
 
 func (c Config) lendsModel() bool { return c.LentFile != nil && !lentpredictions.Is(c.LentFile) }
 
@@ -122,7 +122,7 @@ func (c Config) PrivacyFacts() privacy.Facts {
 		Least: c.MinRows, Drop: c.Drop, Again: c.restartCommand, Version: c.Version, Unlisted: c.unlistedCategories(),
 	}
 	f.Withheld = c.withheldFeatures()
-	f.SentColumns = c.sentColumns()
+	f.SentColumns = c.SentColumns()
 	f.InNotebook = c.Setup.Fixed != "" && c.Setup.Command != nil // a container's node has no "caucus set" at all
 
 	if c.File != "" && c.HiddenTest.Taken == nil && c.HiddenTest.Offered == nil { // a handed-out table's file name is just a hash

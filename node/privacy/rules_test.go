@@ -52,7 +52,7 @@ func digits(most int) rule {
 var rules = map[string]map[string]rule{
 	"team.Card": {
 		"Folds": setting, "Digest": digest, "Skew": digits(2), "Standard": name, "Credit": name,
-		"Order": digest, "Spare": name, "HandsOut": digest, "LentAnswers": ofAll, "Minor": label,
+		"Order": digest, "Spare": name, "Identifying": name, "HandsOut": digest, "LentAnswers": ofAll, "Minor": label,
 	},
 	"compare.Signature":    {"Frequency": digest, "Size": digest},
 	"team.RowIDs":          {"Column": name},
@@ -69,13 +69,13 @@ var rules = map[string]map[string]rule{
 		"Rows": ofAll, "Tested": ofAll, "Accuracy": ofAll, "Balanced": ofAll,
 	},
 	"ml.Column": { // a range has two digits, so its ends have more if they are far from 0, as dates are
-		"Name": name, "Date": name, "Cycles": name, "Values": common, "Unknown": common, "Hidden": ofAll, "Tells": ofAll,
+		"Name": name, "OneHot": name, "Date": name, "Cycles": name, "Values": common, "Unknown": common, "Hidden": ofAll, "Tells": ofAll,
 		"Min": digits(3), "Max": digits(3), "Typical": digits(3), "Uses": never, "Filled": never, "GapCost": ofAll,
 	},
 	"api.Ensemble":         {"Method": setting, "For": setting, "Thresholds": setting, "Weights": setting, "Models": digest},
 	"ml.Trimming":          {"Support": setting, "LowerTail": digits(1), "UpperTail": digits(1)},
 	"table.Form":           {"Unit": name, "Date": name, "Notation": name},
-	"ml.NumberCard":        {"Error": digits(2), "Most": digits(2), "Min": digits(3), "Max": digits(3), "Typical": digits(3)},
+	"ml.NumberCard":        {"Error": digits(2), "Most": digits(2), "Min": digits(3), "Max": digits(3), "Typical": digits(3), "UsualGaps": ofAll},
 	"ml.Spread":            {"Base": digits(6), "Slope": digits(2), "Least": digits(2)}, // Base is made of three rounded numbers
 	"ml.Later":             {"Column": name, "Days": digits(2), "Until": inWeeks, "Accuracy": ofAll, "Error": digits(2), "Most": digits(2)},
 	"ml.Facts":             {"Always": label, "Fixed": digits(2), "GiveAway": name, "Alone": digits(2)},

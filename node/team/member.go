@@ -110,7 +110,7 @@ type Card struct {
 
 	StatesPersons bool `json:"states_persons,omitempty"` // stated or recognised persons group its folds
 
-	Identifying []string `json:"-"` // ml.Persons.Features, which a copy of the model must not get from guests
+	Identifying []string `json:"identifying,omitempty"` // ml.Persons.Features, which a copy of the model must not get from guests
 
 	// Credit says how well each model predicts this member's training rows; the key is the ID of the model's owner. It covers
 	// the models that teammates have lent to the member, and the member's own, which is scored out of fold.

@@ -99,7 +99,7 @@ func excludeConflicts(all []*Member) {
 		}
 		if why != "" {
 			m.HasConflict = true
-			m.OtherTask = why + ". If both tables are right as they are, overrule this with --trust"
+			m.OtherTask = why + ". If both tables are right as they are, you can trust that member (--trust)"
 		}
 	}
 }
