@@ -61,8 +61,10 @@ var rules = map[string]map[string]rule{
 	"rowmatch.Split":       {"Column": name, "Category": common, "Inside": digits(2), "Outside": digits(2)},
 	"team.Edition":         {"Run": setting, "Change": setting},
 	"team.LeakCheck":       {"Leak": setting, "Cells": digest, "Loss": digits(2)}, // see also TestColumnDigestIgnoresOnlyDroppedCells
-	"api.Card": {"Name": name, "Version": setting, "For": setting, "Role": setting, "ID": name, "PersonColumn": name, "Classes": label,
-		"Unconfirmed": label},
+	"api.Card": {
+		"Name": name, "Version": setting, "For": setting, "Role": setting, "ID": name, "PersonColumn": name, "Classes": label,
+		"Unconfirmed": label,
+	},
 	"ml.Card": {
 		"Kind": setting, "Asks": setting, "PatienceS": setting, "MaxRows": setting, "Least": setting,
 		"Target": name, "LeftOut": name, "Labels": label,
