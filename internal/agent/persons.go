@@ -47,7 +47,7 @@ func checkOneHot(card ml.Card, wanted spec) error {
 		}
 		if count := len(privacy.DroppedFeatures(card.Columns, []string{source}, nil)); count >= ml.ManyPersons {
 			const text = "the model has %d one-hot features of %s, whose names would publish its values. " +
-				"Train it without them, or encode that column inside a pipeline. If they are not private: --person none"
+				"Train it without them, or encode that column inside a pipeline. If they are not private, say so (--person none)"
 			return fmt.Errorf(text, count, source)
 		}
 	}

@@ -81,7 +81,7 @@ func (h *Host) applySendRows(ctx context.Context, d *draft, wanted spec) error {
 			h.note(d, "the rows that you send lack the columns that give away the target: "+phrase.Names(copies))
 		}
 		if added != nil {
-			const text = "the rows that you send lack the columns that your consent did not name: %s. To include them, set --send-rows again"
+			const text = "the rows that you send lack the columns that your consent did not name: %s. To include them, turn the setting on again (--send-rows)"
 			h.note(d, fmt.Sprintf(text, phrase.Names(added)))
 		}
 	case isSpent:

@@ -65,7 +65,8 @@ def test_a_column_of_which_only_the_gaps_count_is_needed(share: Any) -> None:
 @pytest.mark.parametrize("dtype", [bool, int])
 def test_an_absent_one_hot_column_is_zero(share: Any, dtype: type) -> None:
     raw = X.assign(city=X.city.replace("Lima", "Rome").mask(X.index < 20, "Lima"))  # so city_Rome is typically 1
-    train = pd.get_dummies(raw, dtype=dtype).assign(has_kids=(X.kids > 0).astype(dtype), has_job=(X.age > 30).astype(dtype))
+    train = pd.get_dummies(raw, dtype=dtype)
+    train = train.assign(has_kids=(X.kids > 0).astype(dtype), has_job=(X.age > 30).astype(dtype))
     model = LinearRegression().fit(train, PRICE)
     team = caucus.Regressor(share(model, train, PRICE))
     rows = train[raw.city != "Rome"]
@@ -78,7 +79,8 @@ def test_an_absent_one_hot_column_is_zero(share: Any, dtype: type) -> None:
 @pytest.mark.parametrize("are_joint", [True, False])
 def test_an_interval_needs_as_few_gaps_as_training_rows_had(share: Any, are_joint: bool) -> None:
     gaps = np.arange(len(X)) % 10
-    train = X[NUMBERS].assign(age=X.age.mask(gaps == 0), kids=X.kids.mask(gaps == (0 if are_joint else 1)), z=X.index % 7)
+    train = X[NUMBERS].assign(age=X.age.mask(gaps == 0), kids=X.kids.mask(gaps == (0 if are_joint else 1)))
+    train["z"] = X.index % 7
     model = HistGradientBoostingRegressor(max_iter=20).fit(train, PRICE)
     node = share(model, train, PRICE, test=(train, PRICE))
     rows = [{"age": None, "kids": 1, "z": 3}, {"age": None, "kids": None, "z": 3}]

@@ -161,7 +161,8 @@ def test_random_folder_is_read_and_copied(predict: Run, seed: int) -> None:
 
 def test_periods_are_read_as_in_csv(predict: Run) -> None:
     frequencies = "Y Y-JUN Q Q-MAR M 2M W W-WED W-SAT B D h min s ms us ns".split()
-    times = pd.to_datetime(["2023-05-17 10:05:07.123456789", "1969-12-26 23:59:59.999999999", "1901-01-01 00:00:00.0", None])
+    texts = ["2023-05-17 10:05:07.123456789", "1969-12-26 23:59:59.999999999", "1901-01-01 00:00:00.0", None]
+    times = pd.to_datetime(texts)
     with warnings.catch_warnings():
         warnings.simplefilter("ignore", FutureWarning)  # periods of business days are deprecated
         rows = pd.DataFrame({f"in {f}": times.to_period(f) for f in frequencies}, index=times.to_period("M"))

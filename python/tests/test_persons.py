@@ -141,7 +141,8 @@ def test_a_one_hot_feature_for_each_person_is_refused(share: Share) -> None:
         with pytest.raises(Exception, match=f'40 one-hot features of {column}.*person="none"'):
             share(LogisticRegression().fit(table, y), table, y, **settings)
     table = pandas.get_dummies(X, dtype=int)
-    assert len(share(LogisticRegression().fit(table, y), table, y, name="open", person="none").ask("/card")["columns"]) == 43
+    node = share(LogisticRegression().fit(table, y), table, y, name="open", person="none")
+    assert len(node.ask("/card")["columns"]) == 43
 
 
 def test_persons_in_the_index_are_recognised(share: Share) -> None:

@@ -60,9 +60,8 @@ func TestBatchShowsMissingFeaturesAndUncertainRows(t *testing.T) {
 	p := open(t, flowers(t)[0].WebUILink())
 	p.drop("plant,sepal_length,sepal_width,petal_length,petal_width\n" + strings.Repeat("small,,,1.4,0.2\n", 5001) + "between,,,4.9,1.65\n") // the last row goes into a second request
 	p.see("#scored .headline", "5,001 confident, 1 to check")
-	p.see("#scored .warn", "sepal_length and sepal_width")
+	p.see("#scored", "sepal_length and sepal_width") // a hint, since empty columns are missing on purpose
 	p.seeNoFlag()
-	p.wait(onScreen("#scored .warn"))
 	p.wait(`/^5,002.* predicts .*between/.test(document.querySelector("#doubts tbody").textContent)`)
 	p.wait(`document.querySelectorAll("#first-rows tbody tr").length === 10`)
 
@@ -78,6 +77,7 @@ func TestBatchShowsMissingFeaturesAndUncertainRows(t *testing.T) {
 func TestAnEditedFileCanBeChosenAgain(t *testing.T) {
 	p := open(t, flowers(t)[0].WebUILink())
 	p.ready()
+	const header = "sepal_length,sepal_width,petal_length,petal_width,species\n"
 	path := filepath.Join(t.TempDir(), "edited.csv")
 	for field, result := range map[string]string{"file": "#scored", "test": "#tested"} {
 		p.click("#to-" + field)
@@ -85,7 +85,7 @@ func TestAnEditedFileCanBeChosenAgain(t *testing.T) {
 			p.click("#test-title")
 		}
 		for _, rows := range []int{7, 3} {
-			p.pressAndChoose("#"+field, write(t, path, "petal_length,species\n"+strings.Repeat("1.45,setosa\n", rows)))
+			p.pressAndChoose("#"+field, write(t, path, header+strings.Repeat(",,1.45,,setosa\n", rows)))
 			p.see(result, fmt.Sprint(rows, " rows"))
 			p.holds(fmt.Sprintf(`document.getElementById(%q).files[0].name === "edited.csv"`, field))
 		}
@@ -95,11 +95,14 @@ func TestAnEditedFileCanBeChosenAgain(t *testing.T) {
 
 func TestParquetFileIsPredictedAndEvaluated(t *testing.T) {
 	type flower struct {
-		Length  float64 `parquet:"petal_length"`
-		Species string  `parquet:"species"`
+		SepalLength float64 `parquet:"sepal_length"`
+		SepalWidth  float64 `parquet:"sepal_width"`
+		PetalLength float64 `parquet:"petal_length"`
+		PetalWidth  float64 `parquet:"petal_width"`
+		Species     string  `parquet:"species"`
 	}
 	var file strings.Builder
-	if err := parquet.Write(&file, []flower{{1.4, "setosa"}, {6, "virginica"}, {1.3, "setosa"}}); err != nil {
+	if err := parquet.Write(&file, []flower{{5, 3.4, 1.4, 0.2, "setosa"}, {7, 3, 6, 2.2, "virginica"}, {4.8, 3.2, 1.3, 0.2, "setosa"}}); err != nil {
 		t.Fatal(err)
 	}
 	p := open(t, flowers(t)[0].WebUILink())

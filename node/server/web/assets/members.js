@@ -15,6 +15,7 @@ import { showWeighting } from "./weighting.js";
  * @property {string} model
  * @property {string} url
  * @property {string} state
+ * @property {boolean} [excluded]
  * @property {string} since
  * @property {string} [program]
  * @property {string} [via]
