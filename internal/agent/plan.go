@@ -55,7 +55,8 @@ func (p *plan) keep(n note.Note, strip func(string) string) {
 // mayLapse reports whether the node follows links while it has a consent for the team that it is in.
 func (p *plan) mayLapse() bool {
 	audience := audienceOf(p.Record.Scopes())
-	return len(p.config.Join) > 0 && len(audience.Lend)+len(audience.SendRows) > 0
+	followsLinks := p.Change.FrontEnd != settings.API || p.Change.Typed.Has(settings.Join) // a running node keeps its links
+	return followsLinks && len(p.config.Join) > 0 && len(audience.Lend)+len(audience.SendRows) > 0
 }
 
 func (p *plan) hasFlowers() bool { return p.Settings.HasFlowers() && p.config.HiddenTest.Taken == nil }

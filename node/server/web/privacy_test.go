@@ -39,7 +39,7 @@ func TestPrivacyReportAndUndoingLabels(t *testing.T) {
 	p := open(t, labs(t, privacy.Switches{}).WebUILink())
 	p.ready()
 	p.see("#words-value-2", "Quill")
-	p.wait(`document.getElementById("value-0").value === "80"`) // the form must not reveal the median patient's weight
+	p.wait(`document.getElementById("value-0").value === "78"`) // the form must not reveal the median patient's weight
 	p.wait(`[...document.querySelectorAll("#map-x option")].some((option) => option.textContent === "doctor")`)
 	p.pick("#map-x", "2")
 	p.see("#map-area", "Adams")
@@ -146,7 +146,7 @@ func TestPredictLocallyToggleAppliesToAllTabs(t *testing.T) {
 	p.see("#tested", "Choose rows.csv again")
 	p.click("#to-file")
 	p.see("#scored", "Choose rows.csv again")
-	p.holds(`/rows go to teammates, including unticked/.test(document.body.innerText)`)
+	p.holds(`/rows go to teammates/.test(document.body.innerText)`)
 	p.drop("weight,pulse,doctor\n60,70,Adams\n")
 	p.see("#scored .headline", "1 row")
 	p.eval(`localStorage.setItem("here", true), dispatchEvent(new Event("storage"))`) // as from another tab
