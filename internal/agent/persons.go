@@ -73,7 +73,10 @@ func (h *Host) protectPersons(d *draft, wanted spec) {
 	if t != nil && t.Len() > 0 {
 		hasPersons = hasPersons || t.Persons != nil
 		identifying = append(identifying, t.PersonColumn)
-		guessed = t.Identifying
+		guessed = slices.DeleteFunc(slices.Clone(t.Identifying), func(name string) bool {
+			j := card.Find(name)
+			return j >= 0 && card.Columns[j].Ignored // such as the id of a contest, which prepare= leaves out
+		})
 		if !t.StatesPersons {
 			d.Persons.Guessed = t.PersonsFrom()
 		}
