@@ -26,7 +26,7 @@ func checkGarbledDrops(notDropped, columns []string) error {
 	if found == nil {
 		return nil
 	}
-	const text = "you dropped %s under a garbled name, before the table was saved as UTF-8. To keep that private, add --drop %s"
+	const text = "you dropped %s under a garbled name, before the table was saved as UTF-8. To keep that private, drop it again (--drop %s)"
 	return fmt.Errorf(text, strings.Join(found, ", "), shell.Quote(shell.Columns(found)))
 }
 
