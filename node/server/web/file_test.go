@@ -56,13 +56,16 @@ func TestDownloadSpellsIrisAsTheOwnTable(t *testing.T) {
 	p.clean()
 }
 
-func TestBatchShowsMissingFeaturesAndUncertainRows(t *testing.T) {
+func TestBatchRefusesAbsentKeyFeatures(t *testing.T) {
 	p := open(t, flowers(t)[0].WebUILink())
 	p.drop("petal_length,petal_width\n1.4,0.2\n4.9,1.65\n")
 	p.see("#scored", "lacks columns that the model needs: sepal_length, sepal_width")
 	p.wait(onScreen("#scored"))
+}
 
-	// An empty column is missing on purpose.
+// The empty columns are missing on purpose.
+func TestBatchShowsUncertainRows(t *testing.T) {
+	p := open(t, flowers(t)[0].WebUILink())
 	p.drop("plant,sepal_length,sepal_width,petal_length,petal_width\n" + strings.Repeat("small,,,1.4,0.2\n", 5001) + "between,,,4.9,1.65\n") // the last row goes into a second request
 	p.see("#scored .headline", "5,001 confident, 1 to check")
 	p.seeNoFlag()
