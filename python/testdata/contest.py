@@ -162,7 +162,9 @@ class Contest(unittest.TestCase):
         with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as lender:
             assert lender.stdout and lender.stdout.readline()
             subprocess.run("caucus pack team.caucus".split(), check=True, capture_output=True)
-        for team in [caucus.Classifier(node), caucus.load("tree.caucus"), caucus.load("team.caucus")]:
+        with self.assertRaisesRegex(RuntimeError, 'no column Fare.*"Cabin"'):  # for a notebook, each feature counts
+            caucus.Classifier(node).predict(pandas.DataFrame({"Pclass": [1] * 1500, "Cabin": "C85"}))
+        for team in [caucus.load("tree.caucus"), caucus.load("team.caucus")]:  # Fare is no key feature of these
             with warned() as said:
                 for _ in range(2):
                     team.predict(pandas.DataFrame({"Pclass": [1] * 1500, "Cabin": "C85"}))
@@ -173,7 +175,7 @@ class Contest(unittest.TestCase):
             self.assertNotIn("Cabin", text(said))  # if no feature is missing, an unused column is only a hint
 
     def test_who_is_blind_is_named(self) -> None:
-        link = None
+        link, nodes = None, []
         for number, made in enumerate(
             [
                 TRAIN[["Pclass"]].assign(Sex=TRAIN.Sex.map({"male": 0, "female": 1})),
@@ -183,9 +185,11 @@ class Contest(unittest.TestCase):
         ):
             node = self.share(LogisticRegression().fit(made, Y), made, Y, name=f"node-{number + 1}", join=link)
             link = node.join_link
+            nodes.append(node)
+        node = nodes[1]  # the others refuse a table that lacks their own features
         wait_for(lambda: [m["state"] for m in node.members] == ["online"] * 3)
         TEST.to_csv("test.csv", index=False)
-        command = ["caucus", "consensus", "test.csv", "--save", "out.csv"]
+        command = ["caucus", "consensus", "test.csv", "--save", "out.csv", "--node", node.url]
         with warned() as said:
             caucus.Classifier(node).predict(TEST)
         for notes in [text(said), subprocess.run(command, capture_output=True, text=True).stderr]:
