@@ -110,3 +110,33 @@ func TestPersonNoneEndsWithItsTableAndReachesNoTeammate(t *testing.T) {
 		}
 	})
 }
+
+func TestPersonNoneEndsWhenItsFileIsOverwritten(t *testing.T) {
+	renamed := func(old, name string) []string {
+		lines := patients()
+		lines[0] = strings.Replace(lines[0], old, name, 1)
+		return lines
+	}
+	for name, c := range map[string]struct {
+		next   []string
+		usesID bool
+	}{
+		"with fewer rows":            {patients()[:len(patients())-8], true},
+		"with another target":        {renamed("stays", "rich"), false},
+		"with another person column": {renamed("patient_id", "customer_id"), false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			simulation.Run(t, func(t *simulation.T) {
+				ana := newPerson(t, "ana")
+				ana.serve(ana.write("t.csv", patients()), "--model=tree", "--person=none")
+				ana.write("t.csv", c.next)
+				for range 2 {
+					columns := ml.Names(replyOf[api.Card](ana.serve(), "GET /card", "").Columns)
+					if slices.ContainsFunc(columns, dataset.IsIDName) != c.usesID {
+						t.Errorf("the features are %v", columns)
+					}
+				}
+			})
+		})
+	}
+}

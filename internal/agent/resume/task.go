@@ -42,6 +42,9 @@ func readTask(term *terminal.Terminal, s settings.Settings, teamLabels []string,
 		o.ForApp = s.IsExternal()
 		o.Drop = s.Drop
 		o.Optional = s.Drop
+		if dataset.IsNoPersons(s.Person) { // a person column is a feature then
+			o.Person = s.Person
+		}
 		if t, err := dataset.Open(s.Data, o); err == nil {
 			return taskOfTable(t)
 		}
