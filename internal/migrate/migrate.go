@@ -3,7 +3,7 @@
 //
 // There are two stages. [Folder] runs the steps that need only the directory, once, and then raises its format number.
 // [Peek] runs them in memory, for the directory of another node. The second stage needs the user's table and the settings
-// of a start, so it is tried at each one: see [Task], [HiddenTest] and [Labels].
+// of a start, so it is tried at each one: see [Task], [HiddenTest], [Labels] and [CheckDrops].
 //
 // The samples of --send-rows concern all the user's nodes, so [Folder] imports them at each start.
 //

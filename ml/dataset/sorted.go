@@ -19,12 +19,8 @@ var timeName = regexp.MustCompile(`^(t|yr|season|quarter|qtr|month|week|day|hour
 // that means a time explains nothing, so a time series is a single run, and a panel has one for each site.
 func (t *Dataset) SortedRuns() []int32 {
 	runs := make([]int32, t.Len())
-	target := &table.Column{Numbers: t.Numbers}
-	for _, y := range t.Y {
-		target.Texts = append(target.Texts, int32(1+y))
-	}
 	var times []*table.Column
-	others := []*table.Column{target}
+	others := []*table.Column{t.targetColumn()}
 	for j, c := range t.cells {
 		if isTime(c) {
 			times = append(times, c)

@@ -244,7 +244,6 @@ func encode(e *ml.Encoder, t *dataset.Dataset, rows []int) algorithms.Data {
 	d.Units, d.IsEmbedding = table.Pick(t.Units, rows), ml.Card{Columns: t.Columns}.IsImageModel()
 	d.Individuals = table.Pick(t.Individuals, rows)
 	d.Dates = e.Dates()
-	d.Individuals = table.Pick(t.Individuals, rows)
 	hasWords := slices.ContainsFunc(t.Columns, ml.Column.IsFreeText)
 	d.X = make([][]float64, 0, len(rows))
 	row := make(ml.Row, len(t.Columns)) // reused: allocating one per row would need a third more memory

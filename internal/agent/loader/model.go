@@ -14,6 +14,7 @@ import (
 	"strconv"
 
 	"caucus/internal/advice"
+	"caucus/internal/migrate"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/ml"
@@ -157,7 +158,7 @@ func (l Loader) OpenTable(d Spec) (*dataset.Dataset, error) {
 		return nil, fmt.Errorf("there is no file %s (--data iris trains on Iris instead). %w", d.Data, advice.ChooseData)
 	}
 	if err == nil {
-		if err := checkGarbledDrops(t.NotDropped, slices.Concat(t.FeatureNames(), d.Ignore)); err != nil {
+		if err := migrate.CheckDrops(t.NotDropped, slices.Concat(t.FeatureNames(), d.Ignore)); err != nil {
 			return nil, err
 		}
 	}

@@ -1,4 +1,4 @@
-package loader
+package migrate
 
 import (
 	"fmt"
@@ -15,8 +15,8 @@ import (
 var codePages = strings.Fields(`windows-874 windows-1250 windows-1251 windows-1253 windows-1254 windows-1255 windows-1256
 	windows-1257 windows-1258 shift_jis gbk euc-kr big5`)
 
-// checkGarbledDrops refuses columns that were dropped under a garbled name, which the table no longer has.
-func checkGarbledDrops(notDropped, columns []string) error {
+// CheckDrops refuses columns that were dropped under a garbled name, which the table no longer has.
+func CheckDrops(notDropped, columns []string) error {
 	var found []string
 	for _, name := range columns {
 		if slices.ContainsFunc(notDropped, func(saved string) bool { return isGarbled(saved, name) }) {
