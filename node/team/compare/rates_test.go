@@ -27,6 +27,7 @@ type study struct {
 	header          []string
 	target          int
 	excluded, pairs map[string]int
+	unconfirmed     map[string]int // not excluded, but --like refuses their classes
 }
 
 type rows = [][]string
@@ -39,6 +40,7 @@ func TestExclusionRates(t *testing.T) {
 		t.Skip("TABLES matches no file")
 	}
 	s := &study{T: t, random: rand.New(rand.NewPCG(1, 2)), excluded: map[string]int{}, pairs: map[string]int{}}
+	s.unconfirmed = map[string]int{}
 	tables := 0
 	for _, path := range paths {
 		text, _ := os.ReadFile(path)
@@ -56,7 +58,7 @@ func TestExclusionRates(t *testing.T) {
 	}
 	t.Logf("%d tables", tables)
 	for _, kind := range slices.Sorted(maps.Keys(s.pairs)) {
-		t.Logf("%-45s %5d of %5d", kind, s.excluded[kind], s.pairs[kind])
+		t.Logf("%-45s %5d of %5d, and %d unconfirmed", kind, s.excluded[kind], s.pairs[kind], s.unconfirmed[kind])
 	}
 }
 
@@ -209,6 +211,9 @@ func (s *study) count(kind string, header []string, parts ...rows) {
 			why := conflictWith(team, other)
 			if why != "" {
 				s.excluded[kind]++
+			}
+			if why == "" && compare.UnconfirmedClasses(team, other) != nil {
+				s.unconfirmed[kind]++
 			}
 			if why != "" && kind[0] == 'h' {
 				s.Logf("%s, %s (%d and %d rows): %.110s", s.table, kind, own.Rows, other.Rows, why)
