@@ -43,15 +43,16 @@ func otherCodes(files []*File, f *File) string {
 
 // UnconfirmedClasses returns the classes of f that this node lacks, if they may be other codes for classes that f lacks.
 func UnconfirmedClasses(files []*File, f *File) []string {
-	if !haveRivalClasses(files, f) || areClassesSharedOut(files, f) {
+	hasOwnClasses := missing(files[0].mainLabels(), f.Labels) == 0
+	if hasOwnClasses || !haveRivalClasses(files, f) || areClassesSharedOut(files, f) {
 		return nil
 	}
 	isOwn := func(label string) bool { return ml.MatchLabel(files[0].Labels, label) >= 0 }
 	return slices.DeleteFunc(f.mainLabels(), isOwn)
 }
 
-// MinorClasses returns the sorted classes that have far fewer rows than the second largest, such as a stray code. y has
-// the index in labels of each row's class.
+// MinorClasses returns the sorted classes that another sample may lack: those with very few rows, or far fewer than the
+// second largest, such as a stray code. y has the index in labels of each row's class.
 func MinorClasses(labels []string, y []int) (minor []string) {
 	counts := make([]int, len(labels))
 	for _, class := range y {
@@ -59,7 +60,8 @@ func MinorClasses(labels []string, y []int) (minor []string) {
 	}
 	ascending := slices.Sorted(slices.Values(counts))
 	for class, label := range labels {
-		if minorFactor*counts[class] < ascending[max(len(labels)-2, 0)] {
+		second := ascending[max(len(labels)-2, 0)]
+		if counts[class] < min(ml.MinRows, second) || minorFactor*counts[class] < second {
 			minor = append(minor, label)
 		}
 	}

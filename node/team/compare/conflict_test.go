@@ -93,6 +93,22 @@ func TestStrayClassHidesNoOtherCodes(t *testing.T) {
 	}
 }
 
+func TestRareClassesNeedNoConfirmation(t *testing.T) {
+	withRare := func(class string, count int) *compare.File {
+		csv := "size,kind\n"
+		for i := range 40 {
+			csv += fmt.Sprintf("%d,%s\n", i%7, []string{"oak", "elm"}[i%2])
+		}
+		return read(t, csv+strings.Repeat("3,"+class+"\n", count))
+	}
+	for count, want := range map[int]string{4: "[]", 15: "[fir]"} {
+		files := []*compare.File{withRare("ash", count), withRare("fir", count)}
+		if got := fmt.Sprint(compare.UnconfirmedClasses(files, files[1])); got != want {
+			t.Errorf("with %d rows of each: %s, want %s", count, got, want)
+		}
+	}
+}
+
 func TestLenderOfTheSameRowsNeedsNoSimilarFeatures(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	for _, labels := range []string{"1 2 3", "a b c"} {

@@ -212,7 +212,7 @@ func (s *study) count(kind string, header []string, parts ...rows) {
 			if why != "" {
 				s.excluded[kind]++
 			}
-			if why == "" && compare.UnconfirmedClasses(team, other) != nil {
+			if why == "" && len(compare.UnconfirmedClasses(team, other)) > 0 {
 				s.unconfirmed[kind]++
 			}
 			if why != "" && kind[0] == 'h' {
