@@ -20,7 +20,7 @@ const ManyPersons = 10
 
 var personName = regexp.MustCompile(`^(` + PersonNouns + `|id|pid)` + IDEnding +
 	`|^(` + PersonNouns + `)?(full|first|last|sur|family|given)?name` + IDEnding +
-	`|^(pat|member|nhs|passport|socialsecurity|medicalrecord)(id|identifier|no|nr|num|number)$|^ssn$` +
+	`|^(pat|member|nhs|passport|socialsecurity|medicalrecord)(id|identifier|no|nr|num|number)$|^(ssn|(hospital|chart)number)$` +
 	`|^(` + PersonNouns + `)?(email(address)?|(tele)?phone|mrn)` + IDEnding)
 
 // Persons is what the owner of a model knows about the persons in its rows.

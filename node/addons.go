@@ -106,12 +106,13 @@ func (c Config) labelsConfig() labels.Config {
 // personColumns returns the stated or recognised person column, and the features that identify persons.
 func (c Config) personColumns() (p privacy.PersonColumns) {
 	p.Names = append(slices.Clone(c.Persons.Features), c.Person)
+	features := ml.Names(c.Model.Card().Columns)
 	if t := c.Table; t != nil {
 		p.Names = slices.Concat(p.Names, t.Identifying, []string{t.PersonsFrom()})
-		isPerson := func(name string) bool { return ml.FindName(p.Names, name) >= 0 }
-		p.Others = slices.DeleteFunc(ml.Names(t.Columns), isPerson)
+		features = ml.Names(t.WithIgnored().Columns)
 	}
 	p.Names = slices.DeleteFunc(p.Names, func(name string) bool { return name == "" })
+	p.Others = slices.DeleteFunc(features, func(name string) bool { return ml.FindName(p.Names, name) >= 0 })
 	return p
 }
 

@@ -140,15 +140,22 @@ func (c Config) PrivacyFacts() privacy.Facts {
 	return f
 }
 
-// keepDroppedLocal makes the dropped columns blank in all rows that go to members.
+// keepDroppedLocal makes the dropped columns, and the person column, blank in all rows that go to members.
 func (n *Node) keepDroppedLocal(c Config) {
-	if len(c.Drop) == 0 {
-		return
-	}
-	drop := c.Drop
+	drop := slices.Clone(c.Drop)
+	person := c.Person
 	var kept []string
 	if c.Table != nil {
+		person = cmp.Or(c.Table.PersonsFrom(), person)
 		kept = ml.Names(c.Table.Columns)
+	}
+	isSharedID := c.RowIDs != nil && ml.ColumnKey(c.RowIDs.Column) == ml.ColumnKey(person)
+	if person != "" && !isSharedID {
+		drop = append(drop, person)
+		kept = slices.DeleteFunc(kept, func(name string) bool { return name == person })
+	}
+	if len(drop) == 0 {
+		return
 	}
 	n.team.KeepLocal(func(features []ml.Column) []string { return privacy.BlankFeatures(features, drop, kept) })
 }

@@ -290,6 +290,7 @@ func (h *runner) leftBehind(ctx context.Context, request settings.Request, links
 	case n > 1:
 		left = append(left, fmt.Sprintf("your %d teammates", n))
 	}
+	teammates := strings.Join(left, "")
 	if last.Labelled {
 		left = append(left, "your labelled rows")
 	}
@@ -299,7 +300,13 @@ func (h *runner) leftBehind(ctx context.Context, request settings.Request, links
 	switch what := strings.Join(left, " and "); {
 	case left == nil:
 	case slices.ContainsFunc(links, leadsAway):
-		warning := "This link leads to another team. That may leave " + what + " behind. "
+		warning := "This link leads to another team. "
+		if teammates != "" {
+			warning += "That may leave " + teammates + " behind. "
+		}
+		if last.Labelled && !last.Effective.Here {
+			warning += "The new team gets the features of your labelled rows. "
+		}
 		if h.mayLeaveCopy(ctx, h.folder, links) {
 			warning += copyStays + ". To take it back, first switch off lending while a teammate is online. "
 		}

@@ -28,9 +28,10 @@ func withoutOtherTasks(d resume.Decision, task settings.Task) (resume.Decision, 
 	return d, notes
 }
 
-// checkHandOutTask is withoutOtherTasks before the model is trained, since --hand-out decides on which rows.
-func (h *runner) checkHandOutTask(d resume.Decision) resume.Decision {
-	if d.Record.Scopes()[settings.HandOut].Task.Target == "" {
+// checkTestTask is withoutOtherTasks before the model is trained, since a hidden test decides on which rows.
+func (h *runner) checkTestTask(d resume.Decision) resume.Decision {
+	scopes := d.Record.Scopes()
+	if scopes[settings.HandOut].Task.Target == "" && scopes[settings.Test].Task.Target == "" {
 		return d
 	}
 	task := resume.TaskReader(h.Terminal, loader.LoadModel)(d.Settings, d.Last.TeamTargets())
@@ -72,7 +73,7 @@ func audienceOf(scopes settings.Scopes) node.Audience {
 	return node.Audience{
 		Lend:     teams(settings.Lend, settings.Answers),
 		SendRows: teams(settings.SendRows),
-		HandOut:  teams(settings.HandOut),
+		HandOut:  teams(settings.HandOut, settings.Test),
 	}
 }
 

@@ -340,3 +340,30 @@ func TestStartSaysThatDataLeaveOnlyIfTheConsentOutlastsItsJoin(t *testing.T) {
 		}
 	})
 }
+
+func TestHiddenTestEndsWithItsTeamOrTask(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana, bo := newPerson(t, "ana"), newWitness(t, "bo")
+		test := ana.write("test.csv", dosed(24681))
+		ana.serve(ana.write("t.csv", dosed(13579)), "--model=tree", "--test", test, "--join", bo.link().String())
+		bo.wantGot(24681, 120, 0)
+		cy := newWitness(t, "cy")
+		ana.serve("--join", cy.link().String()).shows(`the setting "test" was for another team`)
+		cy.wantGot(24681, 0, 0)
+		ana.serve("--test", test)
+		cy.wantGot(24681, 120, 0)
+
+		ana.write("t.csv", withTarget("rich", dosed(13579)))
+		ana.write("test.csv", withTarget("rich", dosed(35791)))
+		ana.serve().shows(`the setting "test" was for another target`)
+		ana.want(200, `"test":""`, "GET /settings", "")
+	})
+}
+
+func TestReportRemembersRowsThatHaveLeft(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana, bo := sharer(t, "--send-rows")
+		bo.wantGot(13579, 120, 0)
+		ana.serve("--send-rows=false").want(200, "Members have got training rows earlier", "GET /privacy", "")
+	})
+}

@@ -20,7 +20,7 @@ func TestFormerTestTargetAsFeatureNeedsConsent(t *testing.T) {
 			simulation.Run(t, func(t *simulation.T) {
 				teacher := newPerson(t, "teacher")
 				teacher.serve("--data", teacher.write("plants.csv", plants(1)), "--model", "tree", "--test", teacher.write("a.csv", plants(601)), handOut)
-				question := fmt.Sprint(teacher.try("--label", "height"))
+				question := fmt.Sprint(teacher.try("--label", "height", "--test", teacher.path("a.csv")))
 				teacher.has(question, "the column blooms, which has been your test's target", `--drop "\+blooms"`)
 				teacher.serve("--label", "height", "--test", teacher.write("b.csv", plants(801))) // other rows give nothing away
 				teacher.serve("--test", teacher.path("a.csv"), "--drop", "blooms")

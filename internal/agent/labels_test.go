@@ -270,3 +270,30 @@ func TestLabelledRowsLeaveWithoutPersonsAndWithOnlyTheNamedColumns(t *testing.T)
 		})
 	}
 }
+
+func TestRowsLeaveWithoutPersonsForAModelThatTakesThem(t *testing.T) {
+	ids := func(i int) string { return fmt.Sprint("P", i%40) }
+	const row = `{"patient_id":"planted","dose":3,"age":40}`
+	for name, c := range map[string]struct {
+		own           []string
+		request, body string
+	}{
+		"a prediction":                     {visitsWith("patient_id", ids), "POST /consensus", `{"wait":"all","features":` + row + `}`},
+		"a label, if the table has no ids": {dosed(13579), "POST /labels", `[{"label":"true","features":` + row + `}]`},
+	} {
+		simulation.RunCase(t, name, func(t *simulation.T) {
+			ana, cy := newPerson(t, "ana"), newPerson(t, "cy")
+			prepare := ana.Prepare
+			ana.Prepare = func(p *simulation.Process, h *agent.Host) {
+				prepare(p, h)
+				p.Record()
+			}
+			cy.serve(cy.write("t.csv", visitsWith("patient_id", ids)), "--model=tree", "--person=none", "--labels-from=ana")
+			ana.serve(ana.write("t.csv", c.own), "--model=tree", "--join", cy.link().String()).cardOf(cy)
+			ana.want(200, "", c.request, c.body)
+			ana.want(200, "", "POST /labels/share", "")
+			ana.wantSent("planted", false)
+			ana.eventually("GET /privacy", `"name":"cy","what":"(rows of questions|labelled rows)"`)
+		})
+	}
+}

@@ -191,7 +191,7 @@ If a new table lacks the column of --person, no centroids or categories leave un
 
 ### Consents
 
---lend, --answers, --send-rows and --hand-out are saved with the team and the task that they were given for, and nothing is shared unless both match. If one differs, the setting is turned off, with a note.
+--lend, --answers, --send-rows, --hand-out and --test are saved with the team and the task that they were given for, and nothing is shared unless both match. If one differs, the setting is turned off, with a note.
 
 | What happens | The setting |
 | --- | --- |

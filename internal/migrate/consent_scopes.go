@@ -5,9 +5,9 @@ import (
 	"caucus/internal/settings"
 )
 
-// bindConsents saves the node's team with --lend, --answers, --send-rows and --hand-out, which releases up to 0.11.0
-// kept for any team. One that has come with a pending join is for the team of its links. The next start adds the
-// saved task, once [Task] has renamed its columns.
+// bindConsents saves the node's team with each of [settings.Consents], which releases up to 0.11.0 kept for any team.
+// One that has come with a pending join is for the team of its links. The next start adds the saved
+// task, once [Task] has renamed its columns.
 func bindConsents(f *folder) {
 	before := settings.ReadBeforeJoin(f)
 	team := settings.Scope{Team: string(cluster.TagOf(f.secrets.Token))}

@@ -198,13 +198,13 @@ var stepCases = []struct {
 			"../other/sample.json": `{"secret":"x","keys":[1],"feature_keys":[2],"drawn":600,"earlier":[{"keys":[3],"feature_keys":[4],"drawn":310}]}`,
 		},
 		read: checkBudget,
-		want: "up to 1,000 rows have left so far for this target, and too few of them match this table",
+		want: "up to 1,000 rows have left so far for this target, and this table has too few of those rows",
 	},
 	{
 		name: "a damaged sample spends the budget", fixture: "0.11.0/state/nodes/sam",
 		edits: files{"sample.json": "{"},
 		read:  checkBudget,
-		want:  "up to 1,000 rows have left so far for this target, and too few of them match this table",
+		want:  "up to 1,000 rows have left so far for this target, and this table has too few of those rows",
 	},
 	{
 		name: "half-written files are deleted", fixture: "0.3.0/state/nodes/ana",

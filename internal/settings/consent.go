@@ -9,7 +9,7 @@ import (
 )
 
 // Consents are the settings that hold for one team and one task.
-var Consents = []Key{Lend, Answers, SendRows, HandOut}
+var Consents = []Key{Lend, Answers, SendRows, HandOut, Test}
 
 // A Scope is what a consent was given for. The zero value matches no team.
 type Scope struct {

@@ -59,6 +59,12 @@ func (f Facts) With(setting, value string) string { return plain.Line(f.Again(se
 // Lends reports whether members get a copy of the model, or of its answers.
 func (f Facts) Lends() bool { return f.Card.IsLender() }
 
+// HasSentRows reports whether training rows have left, by --send-rows or in a handed-out table.
+func (f Facts) HasSentRows() bool {
+	isRows := func(sent api.Sent) bool { return sent.What == api.SentSample || sent.What == api.SentTables }
+	return f.Left != nil && slices.ContainsFunc(f.Left.Sent, isRows)
+}
+
 // CountsPersons reports whether a listed category needs several persons, and not only rows.
 func (f Facts) CountsPersons() bool { return countsPersons(f.Whole) }
 

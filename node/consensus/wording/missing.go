@@ -49,7 +49,7 @@ func ignores(m *team.Member, name string) bool {
 func (l *lack) addKey(feature string) {
 	l.isKey = true
 	if !l.Receives(feature) {
-		l.features = append(l.features, feature+" (dropped)")
+		l.features = append(l.features, feature+" (withheld)")
 		return
 	}
 	if !slices.Contains(l.features, feature) && !slices.Contains(l.features, feature+input.AsNumber) {

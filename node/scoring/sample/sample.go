@@ -44,7 +44,7 @@ type SpentError struct {
 }
 
 func (e SpentError) Error() string {
-	return fmt.Sprintf("up to %s have left so far for this target, and too few of them match this table", ml.CountRows(e.Total))
+	return fmt.Sprintf("up to %s have left so far for this target, and this table has too few of those rows", ml.CountRows(e.Total))
 }
 
 // A CutError says that the budget allows a sample, but under three quarters of a whole one.

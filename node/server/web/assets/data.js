@@ -51,7 +51,7 @@ function show(setup, uploads) {
   settings = setup.settings;
   byId("data-zone").hidden = !setup.flowers;
   byId("data-table").classList.add("primary");
-  fill("data-promise", settings["hand-out"] ? "You choose next whether to hand it out." : whereItStays({}));
+  fill("data-promise", settings["hand-out"] ? "You choose next whether to hand it out." : whereItStays(settings));
   byId("data-stop").hidden = setup.flowers || Boolean(setup.taken);
   byId("data-notes").hidden = setup.flowers || !setup.notes?.length;
   fill("data-notes-title", `Notes (${setup.notes?.length})`);

@@ -155,8 +155,11 @@ function showWhereItStays(settings) {
  * whereItStays says who gets the data of a node.
  * @param {import("./settings.js").Settings} settings
  */
-export const whereItStays = (settings) =>
-  (settings["hand-out"] ? "You hand out this table: your team gets its ticked columns." : "Your data stays on this machine.");
+export function whereItStays(settings) {
+  if (settings["hand-out"]) return "You hand out this table: your team gets its ticked columns.";
+  if (settings["send-rows"]) return "While “Send my rows” is on, your team gets the features of up to 1,000 rows.";
+  return "Your data stays on this machine.";
+}
 
 /**
  * read asks the node how it reads the upload after one more choice. It reports whether the reply is shown.
