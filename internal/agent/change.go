@@ -192,9 +192,12 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 	last.Record = h.plan.Record
 	last.Notes = nil
 	last = resume.CancelJoin(h.folder, last, asked)
-	if asked.OtherTask, err = h.checkTask(ctx, c, asked.Typed, last); err != nil {
+	request, err := h.checkTask(ctx, c, asked.Typed, last)
+	if err != nil {
 		return nil, err
 	}
+	_, asked.OtherTask = request.ChangesTask(last)
+	asked.OtherPersons = typed.Has(settings.Data) && request.FindsOtherPersons(last)
 	d := resume.Decide(h.folder, last, asked)
 	if shown := typed.Without(settings.Join).Merge(d.Invited); !shown.IsEmpty() {
 		h.Terminal.Say("\nChanging:%s", shown.Flags())
@@ -254,25 +257,24 @@ func setCommand(address, setting, value string) string {
 	return terminal.Program() + " set --node " + address + k.Flag(value)
 }
 
-// checkTask reports whether a change may make the node predict something else. It fails with a question if that, or a link,
-// would leave something behind.
-func (h *runner) checkTask(ctx context.Context, c change, typed settings.Settings, last *settings.Last) (otherTask bool, err error) {
+// checkTask returns a change as a request, which tells whether the node would predict something else. It fails with a
+// question if that, or a link, would leave something behind.
+func (h *runner) checkTask(ctx context.Context, c change, typed settings.Settings, last *settings.Last) (request settings.Request, err error) {
 	asked, err := h.configure(typed)
 	if err != nil && c.To.Join != nil && !strings.Contains(*c.To.Join, "#join=") {
-		return false, fmt.Errorf("%.60q is not a join link. Paste the whole line that you were sent, including #join=", *c.To.Join)
+		return request, fmt.Errorf("%.60q is not a join link. Paste the whole line that you were sent, including #join=", *c.To.Join)
 	} else if err != nil {
-		return false, err
+		return request, err
 	}
 	h.files.Use(slices.Concat(h.plan.files(), typed.Files())...)
 	reading := h.Terminal.With(terminal.Listener{Progress: h.setProgress})
-	request := settings.Request{Given: typed, TaskOf: resume.TaskReader(reading, loader.LoadModel)}
+	request = settings.Request{Given: typed, TaskOf: resume.TaskReader(reading, loader.LoadModel)}
 	if typed.Has(settings.Data) && typed.Data == "" && h.node.CanTakeTable() {
 		err = h.node.FetchTable(ctx)
 	} else if question := h.leftBehind(ctx, request, asked.Join, last); question != "" && !c.IsConfirmed {
 		err = api.NewProblem(http.StatusConflict, question)
 	}
-	_, otherTask = request.ChangesTask(last)
-	return otherTask, err
+	return request, err
 }
 
 func (h *runner) setProgress(what string, part float64) {

@@ -142,14 +142,14 @@ func testFailedSettingsChangeHasNoEffect(t *simulation.T) {
 	token, stranger := "/#join="+strings.Repeat("A", 43), newPerson(t, "pat").start()
 	path, _ := json.Marshal(filepath.Join(folder, "files", "other.csv"))
 	for body, words := range map[string]string{
-		`{"label":"Nothing"}`:                   `"error":"ship.csv: `,
-		`{"model":"magic"}`:                     "unknown model type",
-		`{"params":{"max_depth":"deep"}}`:       "must be a number",
-		`{"test":"other.csv"}`:                  "the test set cannot be used",
-		`{"hand-out":true,"here":true}`:         `"advice":[{"code":"hand_out_or_here"`,
-		`{"name":"../bo"}`:                      "cannot be the name",
-		`{"join":" "}`:                          "link is missing",
-		`{"join":"` + dead + `","name":"../x"}`: "cannot be the name",
+		`{"label":"Nothing"}`:                                       `"error":"ship.csv: `,
+		`{"model":"magic"}`:                                         "unknown model type",
+		`{"params":{"max_depth":"deep"}}`:                           "must be a number",
+		`{"test":"other.csv"}`:                                      "the test set cannot be used",
+		`{"hand-out":true,"here":true}`:                             `"advice":[{"code":"hand_out_or_here"`,
+		`{"name":"../bo"}`:                                          "cannot be the name",
+		`{"join":" "}`:                                              "link is missing",
+		`{"join":"` + dead + `","name":"../x"}`:                     "cannot be the name",
 		`{"join":"` + dead + token + `","name":"bo","model":"svm"}`: "Is that node running?",
 		`{"join":"` + stranger.address() + token + `"}`:             "no longer valid",
 		`{"data":` + string(path) + `}`:                             "not a valid file name",

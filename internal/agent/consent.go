@@ -3,14 +3,11 @@ package agent
 import (
 	"context"
 	"reflect"
-	"slices"
 
 	"caucus/cluster"
 	"caucus/internal/agent/loader"
 	"caucus/internal/agent/resume"
 	"caucus/internal/settings"
-	"caucus/ml"
-	"caucus/ml/dataset"
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
 )
@@ -37,26 +34,6 @@ func (h *runner) checkTestTask(d resume.Decision) resume.Decision {
 	task := resume.TaskReader(h.Terminal, loader.LoadModel)(d.Settings, d.Last.TeamTargets())
 	d, notes := withoutOtherTasks(d, task)
 	d.Notes = append(d.Notes, notes...)
-	return d
-}
-
-// checkNoPersons ends a saved "--person none" if the file was overwritten: it has another task, or a new feature that is
-// named like a person column.
-func (h *runner) checkNoPersons(d resume.Decision) resume.Decision {
-	before := d.Last.Task
-	if !dataset.IsNoPersons(d.Kept.Person) || before.Target == "" {
-		return d
-	}
-	task := resume.TaskReader(h.Terminal, loader.LoadModel)(d.Settings, d.Last.TeamTargets())
-	isNewID := func(name string) bool {
-		column := ml.Column{Name: name, Text: true}
-		return column.HasPersonName() && ml.FindName(before.Columns, name) < 0
-	}
-	if before.Differs(task) || slices.ContainsFunc(task.Columns, isNewID) {
-		d.Settings = d.Settings.Without(settings.Person)
-		d.Record.Effective = d.Record.Effective.Without(settings.Person)
-		d.Stored = d.Record.Stored
-	}
 	return d
 }
 

@@ -97,7 +97,7 @@ func (h *runner) newPlan(d resume.Decision) (*plan, *Host) {
 
 // makePlan loads or trains the model, and prepares the node's configuration. digests are those of its files.
 func (h *runner) makePlan(ctx context.Context, d resume.Decision, digests loader.Digests) (*plan, error) {
-	d = h.checkTestTask(h.checkNoPersons(d))
+	d = h.checkTestTask(d)
 	p, out := h.newPlan(d)
 	aboutSettings := len(p.printed)
 	config, err := h.configOf(d)

@@ -28,8 +28,9 @@ type Change struct {
 	OwnDrop []string // the columns of each --drop without a +, which therefore is no part of a pasted invitation
 
 	// The caller finds these out, since that means reading files.
-	OtherTask bool       // the node may predict something else afterwards
-	Related   []Settings // those of the user's other nodes with the same table or name; see OthersWithTable and RestrictionsByName
+	OtherTask    bool       // the node may predict something else afterwards
+	OtherPersons bool       // see Request.FindsOtherPersons
+	Related      []Settings // those of the user's other nodes with the same table or name; see OthersWithTable and RestrictionsByName
 }
 
 // Given returns all that the change states.

@@ -93,6 +93,20 @@ func (r Request) meansNewest(newest *Last) bool {
 	return r.Bare || !r.InScript && !r.Given.IsOn(TokenFile) && !r.abandons(newest)
 }
 
+// FindsOtherPersons reports whether the file for which l has "--person none" was overwritten: it has another task now, or
+// a new feature that is named like a person column.
+func (r Request) FindsOtherPersons(l *Last) bool {
+	if !l.Effective.hasNoPersons() || r.Given.Has(Person) || l.Task.Target == "" {
+		return false
+	}
+	task := r.TaskOf(r.Given.Over(l.Effective), l.TeamTargets())
+	isNewID := func(name string) bool {
+		column := ml.Column{Name: name, Text: true}
+		return column.HasPersonName() && ml.FindName(l.Task.Columns, name) < 0
+	}
+	return l.Task.Differs(task) || slices.ContainsFunc(task.Columns, isNewID)
+}
+
 // abandons reports whether the request would cost the saved node l its teammates or its labelled rows.
 func (r Request) abandons(l *Last) bool {
 	return (l.Labelled || len(l.Teammates) > 0) && r.LeavesTask(l)

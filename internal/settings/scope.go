@@ -62,7 +62,7 @@ func (s Stored) endsNoPersons(now, given Settings, c Change) bool {
 		return false
 	}
 	isOtherTable := given.changes(s.Effective, Data) || given.changes(s.Effective, Sheet) || s.isTableEdited
-	return isOtherTable || c.OtherTask || c.FrontEnd == Notebook
+	return isOtherTable || c.OtherTask || c.OtherPersons || c.FrontEnd == Notebook
 }
 
 // endsWithModel returns the earlier settings that end if s takes its model from k.

@@ -78,6 +78,7 @@ func (s *Selection) Decide(c settings.Change, request settings.Request) Decision
 	s.Last = CancelJoin(s.Folder, s.Last, c)
 	if !s.isNew {
 		_, c.OtherTask = request.ChangesTask(s.Last)
+		c.OtherPersons = request.FindsOtherPersons(s.Last)
 	}
 	byName := s.Last.RestrictionsByName(migrate.Root(s.root), request.Given.Name)
 	c.Related = append(s.Last.OthersWithTable(request.Given, s.others), byName)

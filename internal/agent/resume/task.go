@@ -16,12 +16,12 @@ import (
 // TaskReader returns a function that finds the target and feature columns that a node's settings lead to. It reads each
 // table only once, and ignores unreadable files, which are reported when the node starts. load opens a model file.
 func TaskReader(term *terminal.Terminal, load func(string) (ml.Model, error)) func(settings.Settings, []string) settings.Task {
-	known := map[[5]string]settings.Task{}
+	known := map[[6]string]settings.Task{}
 	return func(s settings.Settings, teamLabels []string) settings.Task {
 		if s.HasFlowers() {
 			return taskOfTable(dataset.Iris())
 		}
-		key := [5]string{s.Data, s.Label, s.Sheet, s.ModelFile, strings.Join(teamLabels, "\n")}
+		key := [6]string{s.Data, s.Label, s.Sheet, s.ModelFile, s.Person, strings.Join(teamLabels, "\n")}
 		if _, ok := known[key]; !ok {
 			known[key] = readTask(term, s, teamLabels, load)
 		}
