@@ -31,8 +31,8 @@ func otherCodes(files []*File, f *File) string {
 	case areRenumbered(mine, its):
 		distance, _ := rowDistance(own, f, anyColumn)
 		isRecoded = len(mine) == 2 || f.IsMatchedByID || distance < maxRenumberedDistance
-	case missing(its, mine) == len(its):
-		isRecoded = f.IsMatchedByID || isOnePopulation(own, f)
+	case missing(its, own.Labels) == len(its):
+		isRecoded = f.IsMatchedByID || isOnePopulation(own, f) || isOneBinaryTask(own, f)
 	}
 	if !isRecoded {
 		return ""
@@ -78,7 +78,8 @@ func (f *File) mainLabels() []string {
 // haveRivalClasses reports whether f and this node each have a class that the other lacks, and no third member has both.
 func haveRivalClasses(files []*File, f *File) bool {
 	mine, its := files[0].mainLabels(), f.mainLabels()
-	if min(len(mine), len(its)) < 2 || missing(mine, its) == 0 || missing(its, mine) == 0 || hasSameClasses(files[0], f) {
+	haveEachOthers := missing(mine, f.Labels)+missing(its, files[0].Labels) == 0
+	if min(len(mine), len(its)) < 2 || missing(mine, its) == 0 || missing(its, mine) == 0 || haveEachOthers {
 		return false
 	}
 	return !slices.ContainsFunc(files, func(third *File) bool {
@@ -158,6 +159,30 @@ func isOnePopulation(a, b *File) bool {
 	overall, _ := rowDistance(a, b, anyColumn)
 	inKeyFeatures, isKnown := rowDistance(a, b, separatesClasses)
 	return isKnown && max(overall, inKeyFeatures) < maxSampleDistance
+}
+
+// isOneBinaryTask reports whether two tables with two classes each, and none in common, probably have other names for the
+// same two. Cards cannot tell that from four classes, but it is far more common, and a vote would spoil most predictions.
+func isOneBinaryTask(a, b *File) bool {
+	if len(a.mainLabels()) != 2 || a.IsImageModel() {
+		return false
+	}
+	return !areConsecutive(slices.Concat(a.mainLabels(), b.mainLabels())) && medianDistance(a, b) < maxSiteDistance
+}
+
+// areConsecutive reports whether the labels are one series in any order, such as 2, 3, 4 or G1, G2, G3.
+func areConsecutive(labels []string) bool {
+	stem := strings.TrimRight(labels[0], "0123456789")
+	var numbers []int
+	for _, label := range labels {
+		digits, hasStem := strings.CutPrefix(label, stem)
+		n, err := strconv.Atoi(digits)
+		if !hasStem || err != nil {
+			return false
+		}
+		numbers = append(numbers, n)
+	}
+	return slices.Max(numbers)-slices.Min(numbers) == len(numbers)-1
 }
 
 // possibleCodes asks about a member that has similar rows and as many labels, but none in common. With weak features,

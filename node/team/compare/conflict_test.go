@@ -71,6 +71,25 @@ func TestOtherCodesExcludeButOtherClassesDoNot(t *testing.T) {
 	}
 }
 
+func TestTwoOtherClassNamesExcludeAtAnotherSite(t *testing.T) {
+	site := func(age int, labels string) *compare.File {
+		random := rand.New(rand.NewPCG(uint64(age), 1))
+		csv := "age,income,debt,kind\n"
+		for range 200 {
+			csv += fmt.Sprintf("%d,%.2f,%.2f,%s\n", age+random.IntN(20), random.Float64(), random.Float64(), strings.Fields(labels)[random.IntN(2)])
+		}
+		return read(t, csv)
+	}
+	for _, c := range []struct {
+		ana, bo    string
+		isExcluded bool
+	}{{"good bad", "gut schlecht", true}, {"0 1", "2 4", true}, {"0 1", "2 3", false}, {"G3 G4", "G1 G2", false}} {
+		if why := conflict(site(20, c.ana), site(50, c.bo)); (why != "") != c.isExcluded {
+			t.Errorf("%s and %s: got %q", c.ana, c.bo, why)
+		}
+	}
+}
+
 func TestStrayClassHidesNoOtherCodes(t *testing.T) {
 	coded := func(stray string, labels ...string) *compare.File {
 		csv := "size,kind\n"

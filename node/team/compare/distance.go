@@ -2,6 +2,7 @@ package compare
 
 import (
 	"math"
+	"slices"
 
 	"gonum.org/v1/gonum/floats"
 	"gonum.org/v1/gonum/stat"
@@ -16,24 +17,39 @@ func anyColumn(ml.Column) bool { return true }
 // less what sampling explains. It compares the columns that include accepts in both tables, and returns 0 and false if
 // there is none.
 func rowDistance(a, b *File, include func(ml.Column) bool) (distance float64, isKnown bool) {
+	squares := squaredGaps(a, b, include)
+	if squares == nil {
+		return 0, false
+	}
+	return math.Sqrt(max(stat.Mean(squares, nil), 0)), true
+}
+
+// medianDistance is like rowDistance for the median feature. Two sites differ in a few features, such as the age, and
+// other classes in most. It is infinite if no feature can be compared.
+func medianDistance(a, b *File) float64 {
+	squares := squaredGaps(a, b, anyColumn)
+	if squares == nil {
+		return math.Inf(1)
+	}
+	slices.Sort(squares)
+	return math.Sqrt(max(squares[len(squares)/2], 0))
+}
+
+// squaredGaps returns the square of each feature's distance. It is negative where sampling explains more.
+func squaredGaps(a, b *File, include func(ml.Column) bool) (squares []float64) {
 	others := map[string]moment{}
 	for _, m := range b.moments(include) {
 		others[m.feature] = m
 	}
-	var sum, features float64
 	for _, own := range a.moments(include) {
 		its, isShared := others[own.feature]
 		if !isShared || own.variance+its.variance == 0 {
 			continue
 		}
 		gap := own.mean - its.mean
-		sum += 2*gap*gap/(own.variance+its.variance) - 1/own.rows - 1/its.rows
-		features++
+		squares = append(squares, 2*gap*gap/(own.variance+its.variance)-1/own.rows-1/its.rows)
 	}
-	if features == 0 {
-		return 0, false
-	}
-	return math.Sqrt(max(sum/features, 0)), true
+	return squares
 }
 
 // A moment describes a numeric feature, or one category of a column, in a whole table.

@@ -24,6 +24,7 @@ const (
 	// Thresholds for telling other codes for the same classes from other classes. See rowDistance for the unit.
 	maxRenumberedDistance = 0.5 // for three or more labels that count from 0 and from 1
 	maxSampleDistance     = 0.2 // for any other labels
+	maxSiteDistance       = 1   // of the median feature, for two classes each
 	minTells              = 10  // percent of the target that a feature explains, if classes differ clearly in it
 	minBinaryTells        = 3   // the same for two classes, which are less often a part of many
 	rangeDeviations       = 5   // a published range spans at most about so many standard deviations

@@ -4,6 +4,7 @@ package compare_test
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/csv"
 	"fmt"
 	"maps"
@@ -58,7 +59,7 @@ func TestExclusionRates(t *testing.T) {
 	}
 	t.Logf("%d tables", tables)
 	for _, kind := range slices.Sorted(maps.Keys(s.pairs)) {
-		t.Logf("%-45s %5d of %5d, and %d unconfirmed", kind, s.excluded[kind], s.pairs[kind], s.unconfirmed[kind])
+		t.Logf("%-60s %5d of %5d, and %d unconfirmed", kind, s.excluded[kind], s.pairs[kind], s.unconfirmed[kind])
 	}
 }
 
@@ -100,7 +101,11 @@ func (s *study) play(all rows) {
 		}
 		if slices.Contains(categorical, target) {
 			s.byClass(groupBy(all, target))
-			s.recode(all[:half], all[half:])
+			s.recode("", all[:half], all[half:])
+			if numeric != nil {
+				sorted := sortedBy(all, numeric[0])
+				s.recode(" at another site", s.shuffled(sorted[:half]), s.shuffled(sorted[half:]))
+			}
 		} else {
 			s.rescale("target", all[:half], all[half:], target)
 		}
@@ -160,7 +165,15 @@ func changed(all rows, column int, change func(string) string) (result rows) {
 	return result
 }
 
-func (s *study) recode(own, other rows) {
+func sortedBy(all rows, column int) rows {
+	number := func(row []string) float64 {
+		x, _ := strconv.ParseFloat(row[column], 64)
+		return x
+	}
+	return slices.SortedStableFunc(slices.Values(all), func(a, b []string) int { return cmp.Compare(number(a), number(b)) })
+}
+
+func (s *study) recode(where string, own, other rows) {
 	var classes []string
 	for _, group := range groupBy(slices.Concat(own, other), s.target) {
 		classes = append(classes, group[0][s.target])
@@ -168,8 +181,12 @@ func (s *study) recode(own, other rows) {
 	coded := func(part rows, format string, first int) rows {
 		return changed(part, s.target, func(class string) string { return fmt.Sprintf(format, first+slices.Index(classes, class)) })
 	}
-	s.count("faulty, classes from 1 instead of 0", s.header, coded(own, "%d", 0), coded(other, "%d", 1))
-	s.count("faulty, unrelated words for the classes", s.header, coded(own, "red %d", 0), coded(other, "blue %d", 0))
+	s.count("faulty, classes from 1 instead of 0"+where, s.header, coded(own, "%d", 0), coded(other, "%d", 1))
+	kind := "faulty, unrelated words for more classes"
+	if len(classes) == 2 {
+		kind = "faulty, unrelated words for two classes"
+	}
+	s.count(kind+where, s.header, coded(own, "red %d", 0), coded(other, "blue %d", 0))
 }
 
 func (s *study) rescale(what string, own, other rows, column int) {

@@ -22,13 +22,18 @@ const scaleConflict = "%s is from %s there, and from %s here. %s Both need the s
 func otherTargetScale(own, f *File) string {
 	a, b := own.targetRange(), f.targetRange()
 	hint := targetScaleHint(a, b)
-	times := unitFactor(a, b)
+	if !hasRange(a) || !hasRange(b) {
+		return ""
+	}
+	areApartBy := func(factor float64) bool {
+		return areDisjoint(a, b) && max(a.Typical, b.Typical) >= factor*min(a.Typical, b.Typical)
+	}
 	var isSure bool
 	switch {
 	case hint == logHint:
-		isSure = rangesOverlap(own, f)
-	case hint == unitHint || times >= sureUnitFactor:
-		isHuge := hint == unitHint || times >= hugeUnitFactor
+		isSure = areApartBy(hugeUnitFactor) || rangesOverlap(own, f)
+	case hint == unitHint || unitFactor(a, b) >= sureUnitFactor:
+		isHuge := hint == unitHint || areApartBy(farTargetFactor) || unitFactor(a, b) >= hugeUnitFactor
 		isSure = areBothEndsScaled(a, b) && (isHuge || areDisjoint(a, b) && rangesOverlap(own, f))
 		hint = unitHint
 	}

@@ -65,6 +65,17 @@ func conflictWith(files []*compare.File, f *compare.File) string {
 	return cmp.Or(compare.TargetConflict(files, f), compare.FeatureConflict(files, f))
 }
 
+func TestLogarithmOfALargeTargetExcludesAtAnotherSite(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 1))
+	prices := shop{"Ely", same, times(1000, 0)}.file(t, random)
+	logarithms := shop{"Rye", same, func(x float64) float64 { return math.Log(700 * x) }}.file(t, random)
+	for _, why := range []string{conflict(prices, logarithms), conflict(logarithms, prices)} {
+		if !strings.Contains(why, "log-transformed") {
+			t.Errorf("got %q", why)
+		}
+	}
+}
+
 func TestOtherScaleExcludesMemberOnlyOnEvidence(t *testing.T) {
 	random, standard := rand.New(rand.NewPCG(1, 1)), times(1/17.3, -40/17.3)
 	own := shop{"Ely", same, same}.file(t, random)
@@ -80,6 +91,7 @@ func TestOtherScaleExcludesMemberOnlyOnEvidence(t *testing.T) {
 		"in dozens":                  {shop{"Ely", same, times(12, 0)}, "same unit", ""},
 		"a market in another town":   {shop{"Rye", same, times(12, 0)}, "", ""},
 		"in cents in another town":   {shop{"Rye", same, times(100, 0)}, "same unit", ""},
+		"in rupees in another town":  {shop{"Rye", same, times(50, 0)}, "same unit", ""},
 		"a kiosk":                    {shop{"Ely", times(0.2, 0), times(0.02, 0)}, "", "log-transformed"},
 		"a kiosk in another town":    {shop{"Rye", same, times(0.02, 0)}, "", "log-transformed"},
 		"columns in another unit":    {shop{"Ely", times(1000, 0), same}, "same unit", ""},

@@ -15,10 +15,11 @@ import (
 // detect 43% of the columns multiplied by 2.2, and 87% of those multiplied by 12. Of 386 teams with correct tables, 8 get a
 // false warning of any kind.
 const (
-	minUnitFactor  = 1.9 // smallest factor that may be a unit: a kilogram is 2.2 pounds
-	sureUnitFactor = 9   // two samples of one population in the same unit hardly ever differ by this factor
-	hugeUnitFactor = 70  // nor do two populations by this one
-	maxApartShare  = 0.2 // two tables count as similar if at most this share of their columns have distant medians
+	minUnitFactor   = 1.9 // smallest factor that may be a unit: a kilogram is 2.2 pounds
+	sureUnitFactor  = 9   // two samples of one population in the same unit hardly ever differ by this factor
+	hugeUnitFactor  = 70  // nor do two populations by this one
+	farTargetFactor = 30  // nor their targets by this one, if the ranges are disjoint
+	maxApartShare   = 0.2 // two tables count as similar if at most this share of their columns have distant medians
 )
 
 func hasRange(c *ml.Column) bool { return c != nil && !c.Text && c.Max > c.Min }
