@@ -36,6 +36,8 @@ type Dataset struct {
 	Units    []int32     // rows with the same id here are held out together (scikit-learn's GroupKFold); nil if none need be
 	IDs      []string    // each row's rowmatch.NormalID, or "" if it is missing or repeated; nil without an id column
 
+	IsRandomSplit bool // its rows are in order, and others seem to have been taken out at random
+
 	// Individuals is equal for the rows that count once in whatever is published: those of one person or object, and copies.
 	// It is nil if each row counts. Like Units, Persons and Originals, it has the index of the first row of each group.
 	Individuals []int32
@@ -195,6 +197,7 @@ func choose(rows *tablefile.Table, o Options) (*Dataset, error) {
 	f.groupRows(t)
 	t.findExtremes()
 	f.noteDates(t)
+	t.IsRandomSplit = f.isRandomSplit()
 	canonical := ml.Card{Target: t.Target, Labels: t.Labels, Columns: t.Columns}.Canonical()
 	t.Target, t.Labels, t.Columns = canonical.Target, canonical.Labels, canonical.Columns
 	t.Spelling = canonical.Spelling

@@ -28,7 +28,7 @@ const (
 // columns, and on no model or seed. So members with the same table agree.
 func FindTimeOrder(ctx context.Context, t *dataset.Dataset) *TimeOrder {
 	t = t.WithIgnored()
-	if t.Len() < minOrderedRows || len(t.Labels) == 1 || (ml.Card{Columns: t.Columns}).IsImageModel() {
+	if t.IsRandomSplit || t.Len() < minOrderedRows || len(t.Labels) == 1 || (ml.Card{Columns: t.Columns}).IsImageModel() {
 		return nil
 	}
 	inputs := inputsOf(t.Columns, t.MostInformative(triedColumns))
