@@ -40,7 +40,7 @@ func (r Rows) AbsentKeyFeatures(card ml.Card, names Names) []string {
 	if card.IsImageModel() {
 		return nil
 	}
-	absent := r.columns().Lacks(card.Columns, names)
+	absent := r.withoutZeros(r.columns().Lacks(card.Columns, names), card.Columns, names)
 	absent = slices.DeleteFunc(absent, func(c ml.Column) bool { return c.Ignored })
 	hasScore := func(c ml.Column) bool { return c.Tells > 0 }
 	isMeasured := slices.ContainsFunc(card.Columns, hasScore) || card.Facts.ImportantFeatures() != nil

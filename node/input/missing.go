@@ -18,9 +18,6 @@ func (n Names) Lacks(columns []ml.Column, member Names) (lacking []ml.Column) {
 			given[d.index] = member.alike[key] == nil
 		}
 	}
-	for _, j := range n.absentDummies(columns, member) {
-		given[j] = true
-	}
 	for j, c := range columns {
 		isDummy := func(category string) bool { _, ok := n.indexes[c.Name+"_"+category]; return ok }
 		if !given[j] && n.Sources(c.Name, member) == nil && !slices.ContainsFunc(c.Values, isDummy) {
@@ -28,6 +25,11 @@ func (n Names) Lacks(columns []ml.Column, member Names) (lacking []ml.Column) {
 		}
 	}
 	return lacking
+}
+
+// Lacks is like Names.Lacks, but omits the one-hot columns that are surely 0.
+func (r Rows) Lacks(columns []ml.Column, member Names) []ml.Column {
+	return r.withoutZeros(r.Names.Lacks(columns, member), columns, member)
 }
 
 // MarkAsList records that r was read from a request's list of rows, and which columns none of them has, not even as null.

@@ -66,28 +66,43 @@ func (r Rows) toDummies(rows []ml.Row, columns []ml.Column, names Names) {
 	}
 }
 
-// absentDummies returns the indexes of a member's one-hot columns that n lacks, although it has others of the same source.
-// pandas.get_dummies makes no column for a category that the rows do not have.
-func (n Names) absentDummies(columns []ml.Column, member Names) (absent []int) {
-	isEncoded := map[string]bool{}
+// zeroColumns returns the indexes of a member's one-hot columns that the rows lack, and that are surely 0: each row has a 1
+// in another of the same source. pandas.get_dummies makes no column for a category that the rows do not have.
+func (r Rows) zeroColumns(columns []ml.Column, member Names) (zeros []int) {
+	given := map[string][]int{} // by source, the indexes in r
 	for j := range columns {
-		switch c := &columns[j]; {
-		case c.OneHot == "":
-		case n.Sources(c.Name, member) == nil:
-			absent = append(absent, j)
-		default:
-			isEncoded[c.OneHot] = true
+		source := columns[j].OneHot
+		if source == "" {
+			continue
+		}
+		if found := r.Sources(columns[j].Name, member); found != nil && !slices.Contains(r.Padded, found[0]) {
+			given[source] = append(given[source], found[0])
+		} else {
+			zeros = append(zeros, j)
 		}
 	}
-	return slices.DeleteFunc(absent, func(j int) bool { return !isEncoded[columns[j].OneHot] })
+	isComplete := map[string]bool{}
+	for source, indexes := range given {
+		lacksOne := func(row ml.Row) bool {
+			return !slices.ContainsFunc(indexes, func(j int) bool { return isOne(row[j]) })
+		}
+		isComplete[source] = !slices.ContainsFunc(r.Values, lacksOne)
+	}
+	return slices.DeleteFunc(zeros, func(j int) bool { return !isComplete[columns[j].OneHot] })
 }
 
-// zeroColumns returns the absentDummies of the columns that the rows came with.
-func (r Rows) zeroColumns(columns []ml.Column, member Names) []int {
-	if !slices.ContainsFunc(columns, func(c ml.Column) bool { return c.OneHot != "" }) {
-		return nil
+func isOne(v ml.Value) bool {
+	x, _ := new(ml.Column).Read(v)
+	return x == 1
+}
+
+// withoutZeros returns some of a member's columns, less its zeroColumns.
+func (r Rows) withoutZeros(some, columns []ml.Column, member Names) []ml.Column {
+	isZero := map[string]bool{}
+	for _, j := range r.zeroColumns(columns, member) {
+		isZero[columns[j].Name] = true
 	}
-	return r.columns().absentDummies(columns, member)
+	return slices.DeleteFunc(some, func(c ml.Column) bool { return isZero[c.Name] })
 }
 
 // fillZeros sets the missing values in some one-hot columns to 0, or False.

@@ -71,6 +71,9 @@ def test_an_absent_one_hot_column_is_zero(share: Any, dtype: type) -> None:
     team = caucus.Regressor(share(model, train, PRICE))
     rows = train[raw.city != "Rome"]
     assert team.predict(rows.drop(columns="city_Rome")) == pytest.approx(model.predict(rows))
+    for unsure in train.drop(columns="city_Lima"), train.rename(columns={"city_Lima": "city_Lyma"}):
+        with pytest.raises(RuntimeError, match="city_Lima"):
+            team.predict(unsure)
     for needed in ["has_job"], ["city_Lima", "city_Oslo", "city_Rome"]:
         with pytest.raises(RuntimeError, match=needed[0]):
             team.predict(rows.drop(columns=needed))

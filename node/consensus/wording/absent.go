@@ -29,7 +29,7 @@ func CheckTable(view *team.View, asked input.Rows, o consensus.Options) error {
 			continue
 		}
 		err := asked.AbsentError(absent, m.Names.Has)
-		if fix := fixFor(view, asked, m); fix != nil && o.IsOwner {
+		if fix := fixFor(view, asked, m); fix != nil && o.IsOwner && !m.IsBuiltIn() {
 			return fmt.Errorf("%w. %w", err, *fix)
 		}
 		return err
