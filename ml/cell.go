@@ -130,6 +130,25 @@ func (c *Column) IsUntyped() bool { return !c.Text && c.Date == "" && !c.HasRang
 // MayHoldText reports whether the card knows so little of a numeric column's values that a text is no sure mistake.
 func (c *Column) MayHoldText() bool { return c.Min == c.Max && c.Support == 0 }
 
+// needsDecimalComma reports whether the texts rows[i][index], such as 1,887, are all out of bounds unless they have one.
+func (c *Column) needsDecimalComma(rows []Row, index int) bool {
+	withComma := c.Form
+	withComma.Comma = true
+	count := 0
+	for _, row := range rows {
+		s, isText := row.At(index).Text()
+		x, isNumber := c.Form.Number(s)
+		if !isText || !isNumber {
+			continue
+		}
+		if other, ok := withComma.Number(s); !ok || c.IsOutOfBounds(other) || !c.IsOutOfBounds(x) {
+			return false
+		}
+		count++
+	}
+	return count >= MinRows
+}
+
 // ReadTexts converts texts such as 2.155, 12% and 85 kg to numbers, using the formats of the card's columns. Not every
 // model can parse them itself. The input is not modified.
 func (c Card) ReadTexts(rows []Row) []Row {
@@ -146,6 +165,7 @@ func (c Card) ReadTexts(rows []Row) []Row {
 			}
 			if column == nil {
 				column = c.Columns[j].forPercentages(rows, j)
+				column.Form.Comma = column.Form.Comma || column.needsDecimalComma(rows, j)
 			}
 			if column.Date != "" && !column.meansUnknown(s) || Parse(s) != row[j].Parsed() || table.IsBool(s) {
 				continue // leave dates, plain numeric strings and booleans: an external model may expect text

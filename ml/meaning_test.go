@@ -77,6 +77,15 @@ func TestCellsWithUnitsRangesAndMarkersParseAsNumbers(t *testing.T) {
 	}
 }
 
+func TestAColumnOfThreeDecimalsIsNotReadAsThousands(t *testing.T) {
+	for want, column := range map[float64]ml.Column{1.887: {Min: 1, Max: 2}, 1887: {Min: 900, Max: 3000}} {
+		rows := slices.Repeat([]ml.Row{{ml.Text("1,887")}}, 10)
+		if got, _ := (ml.Card{Columns: []ml.Column{column}}).ReadTexts(rows)[0][0].Number(); got != want {
+			t.Errorf("got %v, want %v", got, want)
+		}
+	}
+}
+
 func TestSmallPercentageIsReadByNameAndRange(t *testing.T) {
 	for name, c := range map[string]struct {
 		column ml.Column
