@@ -6,9 +6,12 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+	"strconv"
+	"strings"
 
 	"caucus/ml"
 	"caucus/ml/rowmatch"
+	"caucus/ml/table"
 )
 
 // A new row replaces the stored one with its id. This file decides which rows get the same.
@@ -35,57 +38,101 @@ func (s *Store) observation(row Packed, round string) Packed {
 }
 
 // forSaving returns newly labelled rows without the --drop columns, and with their ids. A table whose rows equal stored
-// ones only by chance takes the next series of ids, and finds that one again if it is labelled once more.
+// ones only by chance gets a new series of ids. One that repeats earlier tables gets theirs.
 func (s *Store) forSaving(rows []Packed) []Packed {
-	chance := matchChance(rows, len(s.own))
-	if chance == 0 {
-		return s.withIDs(rows, 0)
+	kept := s.withIDs(rows, 0)
+	isObserved := func(row Packed) bool { return row.isImage || row.apart != "" }
+	if len(s.own) == 0 || slices.ContainsFunc(rows, isObserved) {
+		return kept
 	}
-	positions := map[string]int{}
+	positions := map[string]int{} // from 1
+	last := 0
 	for i, row := range s.own {
-		positions[s.id(row)] = i
+		positions[s.id(row)] = 1 + i
+		last = max(last, seriesOf(row))
 	}
-	for series := 0; ; series++ {
-		kept := s.withIDs(rows, series)
-		var matches []int
-		for _, row := range kept {
-			if i, isStored := positions[s.id(row)]; isStored {
-				matches = append(matches, i)
+	chance := s.matchChance(rows)
+	open := make([]int, len(rows)) // the rows that have replaced none yet
+	for i := range open {
+		open[i] = i
+	}
+	for series := 0; series <= last && len(open) > 0; series++ {
+		named := s.withIDs(table.Pick(rows, open), series)
+		found := make([]int, len(open))
+		for k, row := range named {
+			found[k] = positions[s.id(row)]
+		}
+		if !isRepeat(table.Pick(rows, open), found, len(s.own), chance) {
+			continue
+		}
+		isFirstRepeat := len(open) == len(rows) // the new rows join this series
+		var rest []int
+		for k, i := range open {
+			if found[k] > 0 || isFirstRepeat {
+				kept[i] = named[k]
+			}
+			if found[k] == 0 {
+				rest = append(rest, i)
 			}
 		}
-		if matches == nil || areConsecutive(matches) || rowmatch.IsBeyondChance(len(matches), len(rows), chance) {
-			return kept
-		}
+		open = rest
 	}
+	isTaken := func(row Packed) bool { return positions[s.id(row)] > 0 }
+	if len(open) == len(rows) && slices.ContainsFunc(kept, isTaken) {
+		return s.withIDs(rows, last+1)
+	}
+	return kept
 }
 
-// matchChance estimates how likely a row of a table is to equal one of so many others, from how often its own rows are
-// equal. It is 0 for images and single rows.
-func matchChance(rows []Packed, others int) float64 {
-	isKnown := func(row Packed) bool { return row.isImage || row.apart != "" }
-	if others == 0 || len(rows) == 0 || slices.ContainsFunc(rows, isKnown) {
-		return 0
+// matchChance estimates how likely a new row is to equal a stored one, from how often rows are equal among themselves.
+func (s *Store) matchChance(rows []Packed) float64 {
+	chance := 1 - math.Pow(uniqueShare(rows), float64(len(s.own))/float64(len(rows)))
+	if len(s.config.Drop) > 0 { // stored rows may have differed in those columns
+		return chance
 	}
+	return max(chance, 1-uniqueShare(without(s.own, nil)))
+}
+
+func uniqueShare(rows []Packed) float64 {
 	counts := map[string]int{}
 	for _, row := range rows {
 		counts[row.content]++
 	}
-	unique := float64(rowmatch.Count(slices.Collect(maps.Values(counts)))[1])
-	n := float64(len(rows))
-	return 1 - math.Pow(unique/n, float64(others)/n)
+	unique := rowmatch.Count(slices.Collect(maps.Values(counts)))[1]
+	return float64(unique) / float64(len(rows))
 }
 
-// areConsecutive reports whether half of the positions follow the one before. That tells a table again even if it has so
-// few distinct rows that any other matches it too.
-func areConsecutive(positions []int) bool {
+// isRepeat reports whether a table is an earlier one again. found has the position of each row's id among the stored
+// rows, or 0. With few distinct rows any table matches, and only the order tells.
+func isRepeat(rows []Packed, found []int, stored int, chance float64) bool {
 	const minSteps = 3
-	steps := 0
-	for i := 1; i < len(positions); i++ {
-		if positions[i] == positions[i-1]+1 {
-			steps++
+	var matches, changes, steps int
+	for i, position := range found {
+		if position == 0 {
+			continue
+		}
+		matches++
+		if i > 0 && rows[i].content != rows[i-1].content { // equal rows are consecutive in any sorted table
+			changes++
+			if position == found[i-1]+1 {
+				steps++
+			}
 		}
 	}
-	return steps >= minSteps && 2*steps >= len(positions)
+	switch {
+	case matches == 0:
+		return false
+	case matches == len(rows) && (matches == stored || steps == changes):
+		return true
+	}
+	return chance == 0 || steps >= minSteps && 2*steps >= changes || rowmatch.IsBeyondChance(matches, len(rows), chance)
+}
+
+// seriesOf returns the number that a row's id begins with, or 0.
+func seriesOf(row Packed) int {
+	digits, _, _ := strings.Cut(row.apart, "id")
+	series, _ := strconv.Atoi(digits)
+	return series
 }
 
 // withIDs removes the --drop columns. It adds the id where the remaining cells would not give it: to rows that have lost a
@@ -101,7 +148,7 @@ func (s *Store) withIDs(rows []Packed, series int) []Packed {
 		case row.apart != "":
 			kept[i] = kept[i].withApart(ml.Text(row.apart))
 		case series > 0:
-			id := rowmatch.SecretID(s.idKey, fmt.Sprint("series ", series, row.content), nth)
+			id := strconv.Itoa(series) + rowmatch.SecretID(s.idKey, fmt.Sprint(series, row.content), nth)
 			kept[i] = kept[i].withApart(ml.Text(id))
 		case nth > 1 || kept[i].key != row.key:
 			kept[i] = kept[i].withApart(ml.Text(idOf(row, nth)))

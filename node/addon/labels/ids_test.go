@@ -3,6 +3,7 @@ package labels_test
 import (
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"caucus/node/addon/labels"
@@ -46,5 +47,31 @@ func TestATableInAnotherOrderReplacesItsRows(t *testing.T) {
 	check(t, add(l, drawn(1, 100, 500, "first")), add(l, again))
 	if got := countLabels(l); got["first"] != 0 || got["corrected"] != 100 {
 		t.Errorf("it has %v", got)
+	}
+}
+
+func TestTablesWithFewDistinctRowsAreCountedOnce(t *testing.T) {
+	a, b := drawn(1, 60, 30, "yes"), drawn(2, 60, 30, "yes")
+	sorted := func(rows []labels.Row) []labels.Row {
+		return slices.SortedFunc(slices.Values(rows), func(a, b labels.Row) int { return strings.Compare(a.Key(), b.Key()) })
+	}
+	for name, c := range map[string]struct {
+		tables [][]labels.Row
+		want   int
+	}{
+		"two, and then both in one": {[][]labels.Row{a, b, slices.Concat(a, b)}, 120},
+		"one, and then sorted":      {[][]labels.Row{a, sorted(a)}, 60},
+		"two sorted ones":           {[][]labels.Row{sorted(drawn(1, 60, 6, "yes")), sorted(drawn(2, 60, 6, "yes"))}, 120},
+		"a small one twice":         {[][]labels.Row{a, b[:4], b[:4]}, 64},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l, _ := open(t, t.TempDir())
+			for _, rows := range c.tables {
+				check(t, add(l, rows))
+			}
+			if got := len(l.Rows()); got != c.want {
+				t.Errorf("it has %d rows, want %d", got, c.want)
+			}
+		})
 	}
 }
