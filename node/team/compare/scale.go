@@ -25,15 +25,13 @@ func otherTargetScale(own, f *File) string {
 	if !hasRange(a) || !hasRange(b) {
 		return ""
 	}
-	areApartBy := func(factor float64) bool {
-		return areDisjoint(a, b) && max(a.Typical, b.Typical) >= factor*min(a.Typical, b.Typical)
-	}
+	isFarApart := areDisjoint(a, b) && max(a.Typical, b.Typical) >= farTargetFactor*min(a.Typical, b.Typical)
 	var isSure bool
 	switch {
 	case hint == logHint:
-		isSure = areApartBy(hugeUnitFactor) || rangesOverlap(own, f)
+		isSure = isFarApart || rangesOverlap(own, f)
 	case hint == unitHint || unitFactor(a, b) >= sureUnitFactor:
-		isHuge := hint == unitHint || areApartBy(farTargetFactor) || unitFactor(a, b) >= hugeUnitFactor
+		isHuge := hint == unitHint || isFarApart || unitFactor(a, b) >= hugeUnitFactor
 		isSure = areBothEndsScaled(a, b) && (isHuge || areDisjoint(a, b) && rangesOverlap(own, f))
 		hint = unitHint
 	}
