@@ -140,24 +140,29 @@ func (c Config) PrivacyFacts() privacy.Facts {
 	return f
 }
 
-// keepDroppedLocal makes the dropped columns, and the person column, blank in all rows that go to members.
+// keepDroppedLocal makes the dropped columns blank in all rows that go to members. If the table has persons, so are the
+// columns that identify them.
 func (n *Node) keepDroppedLocal(c Config) {
-	drop := slices.Clone(c.Drop)
-	person := c.Person
-	var kept []string
-	if c.Table != nil {
-		person = cmp.Or(c.Table.PersonsFrom(), person)
-		kept = ml.Names(c.Table.Columns)
-	}
-	isSharedID := c.RowIDs != nil && ml.ColumnKey(c.RowIDs.Column) == ml.ColumnKey(person)
-	if person != "" && !isSharedID {
-		drop = append(drop, person)
-		kept = slices.DeleteFunc(kept, func(name string) bool { return name == person })
-	}
-	if len(drop) == 0 {
+	drop := c.Drop
+	hasPersons := c.Person != "" || c.Table != nil && c.Table.Persons != nil
+	if len(drop) == 0 && !hasPersons {
 		return
 	}
-	n.team.KeepLocal(func(features []ml.Column) []string { return privacy.BlankFeatures(features, drop, kept) })
+	var kept []string
+	if c.Table != nil {
+		kept = ml.Names(c.Table.Columns)
+	}
+	persons := c.personColumns()
+	id := ml.ColumnKey(team.Card{RowIDs: c.RowIDs}.IDColumn())
+	n.team.KeepLocal(func(features []ml.Column) []string {
+		blank := privacy.BlankFeatures(features, drop, kept)
+		for _, feature := range features {
+			if hasPersons && persons.Has(feature.Name) && ml.ColumnKey(feature.Name) != id {
+				blank = append(blank, feature.Name)
+			}
+		}
+		return blank
+	})
 }
 
 // countSentRows makes the privacy counter record all rows sent to a remote model server, even test rows at startup.

@@ -278,8 +278,9 @@ func TestRowsLeaveWithoutPersonsForAModelThatTakesThem(t *testing.T) {
 		own           []string
 		request, body string
 	}{
-		"a prediction":                     {visitsWith("patient_id", ids), "POST /consensus", `{"wait":"all","features":` + row + `}`},
-		"a label, if the table has no ids": {dosed(13579), "POST /labels", `[{"label":"true","features":` + row + `}]`},
+		"a prediction": {visitsWith("patient_id", ids), "POST /consensus", `{"wait":"all","features":` + row + `}`},
+		"a prediction, if the table has another id": {visitsWith("mrn", ids), "POST /consensus", `{"wait":"all","features":` + row + `}`},
+		"a label, if the table has no ids":          {dosed(13579), "POST /labels", `[{"label":"true","features":` + row + `}]`},
 	} {
 		simulation.RunCase(t, name, func(t *simulation.T) {
 			ana, cy := newPerson(t, "ana"), newPerson(t, "cy")

@@ -123,6 +123,7 @@ func TestPersonNoneEndsWhenItsFileIsOverwritten(t *testing.T) {
 	}{
 		"with fewer rows":            {patients()[:len(patients())-8], true},
 		"with another target":        {renamed("stays", "rich"), false},
+		"with another id":            {renamed("patient_id", "record_id"), false},
 		"with another person column": {renamed("patient_id", "customer_id"), false},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -139,4 +140,16 @@ func TestPersonNoneEndsWhenItsFileIsOverwritten(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestPersonNoneLastsBesideAnIgnoredName(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana := newPerson(t, "ana")
+		lines := patients()
+		lines[0] = strings.Replace(lines[0], "ward", "user", 1)
+		ana.serve(ana.write("t.csv", lines), "--model=tree", "--person=none", "--ignore=user")
+		if card := replyOf[api.Card](ana.serve(), "GET /card", ""); card.Find("patient_id") < 0 {
+			t.Errorf("the features are %v", ml.Names(card.Columns))
+		}
+	})
 }

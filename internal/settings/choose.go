@@ -5,6 +5,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/dataset"
 )
 
 // A Task is a model's target column and feature columns. Unknown fields are empty.
@@ -94,15 +95,17 @@ func (r Request) meansNewest(newest *Last) bool {
 }
 
 // FindsOtherPersons reports whether the file for which l has "--person none" was overwritten: it has another task now, or
-// a new feature that is named like a person column.
+// a new feature that is named like a person column or an id.
 func (r Request) FindsOtherPersons(l *Last) bool {
 	if !l.Effective.hasNoPersons() || r.Given.Has(Person) || l.Task.Target == "" {
 		return false
 	}
 	task := r.TaskOf(r.Given.Over(l.Effective), l.TeamTargets())
+	known := slices.Concat(l.Task.Columns, l.Effective.Ignore, l.Effective.Drop)
 	isNewID := func(name string) bool {
 		column := ml.Column{Name: name, Text: true}
-		return column.HasPersonName() && ml.FindName(l.Task.Columns, name) < 0
+		isNamed := column.HasPersonName() || dataset.IsIDName(name)
+		return isNamed && ml.FindName(known, name) < 0
 	}
 	return l.Task.Differs(task) || slices.ContainsFunc(task.Columns, isNewID)
 }
