@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -130,23 +131,29 @@ func (c *Column) IsUntyped() bool { return !c.Text && c.Date == "" && !c.HasRang
 // MayHoldText reports whether the card knows so little of a numeric column's values that a text is no sure mistake.
 func (c *Column) MayHoldText() bool { return c.Min == c.Max && c.Support == 0 }
 
-// needsDecimalComma reports whether the texts rows[i][index], such as 1,887, are all out of bounds unless they have one.
-func (c *Column) needsDecimalComma(rows []Row, index int) bool {
-	withComma := c.Form
-	withComma.Comma = true
+// ForDecimals returns c, with a decimal comma if the cells rows[i][index], such as 1,887, are all out of bounds without.
+func (c *Column) ForDecimals(rows []Row, index int) *Column {
+	if c.Form.Comma || !c.IsBounded() || len(rows) < MinRows {
+		return c
+	}
 	count := 0
 	for _, row := range rows {
-		s, isText := row.At(index).Text()
-		x, isNumber := c.Form.Number(s)
-		if !isText || !isNumber {
+		if row.At(index).IsUnknown() {
 			continue
 		}
-		if other, ok := withComma.Number(s); !ok || c.IsOutOfBounds(other) || !c.IsOutOfBounds(x) {
-			return false
+		s, _ := row.At(index).Text()
+		x, err := strconv.ParseFloat(strings.Replace(s, ",", ".", 1), 64)
+		if err != nil || !strings.Contains(s, ",") || c.IsOutOfBounds(x) {
+			return c
+		}
+		if asThousands, _ := c.Form.Number(s); !c.IsOutOfBounds(asThousands) {
+			return c
 		}
 		count++
 	}
-	return count >= MinRows
+	withComma := *c
+	withComma.Form.Comma = count >= MinRows
+	return &withComma
 }
 
 // ReadTexts converts texts such as 2.155, 12% and 85 kg to numbers, using the formats of the card's columns. Not every
@@ -164,8 +171,7 @@ func (c Card) ReadTexts(rows []Row) []Row {
 				continue
 			}
 			if column == nil {
-				column = c.Columns[j].forPercentages(rows, j)
-				column.Form.Comma = column.Form.Comma || column.needsDecimalComma(rows, j)
+				column = c.Columns[j].ForDecimals(rows, j).forPercentages(rows, j)
 			}
 			if column.Date != "" && !column.meansUnknown(s) || Parse(s) != row[j].Parsed() || table.IsBool(s) {
 				continue // leave dates, plain numeric strings and booleans: an external model may expect text

@@ -51,7 +51,7 @@ func (r Rows) AbsentKeyFeatures(card ml.Card, names Names) []string {
 }
 
 // AbsentError refuses the rows for lack of some features. isUsed reports whether a column already serves as a feature.
-func (r Rows) AbsentError(features []string, isUsed func(column string) bool) error {
+func (r Rows) AbsentError(card ml.Card, features []string, isUsed func(column string) bool) error {
 	var unused []string
 	for j, name := range r.List {
 		if !r.IsTarget(j) && !slices.Contains(r.Padded, j) && !isUsed(name) {
@@ -65,6 +65,10 @@ func (r Rows) AbsentError(features []string, isUsed func(column string) bool) er
 	if feature, column := nearestPair(features, unused); column != "" {
 		text += fmt.Sprintf("The unused column nearest to %s is %.100q: rename it if that is the same. ", feature, column)
 	}
+	isOneHot := func(c ml.Column) bool { return c.OneHot != "" && slices.Contains(features, c.Name) }
+	if slices.ContainsFunc(card.Columns, isOneHot) {
+		return fmt.Errorf("%sIf no row has such a category, add its one-hot column as 0", text)
+	}
 	return fmt.Errorf("%sTo predict without a feature, add it as an empty column", text)
 }
 
@@ -72,7 +76,7 @@ func (r Rows) AbsentError(features []string, isUsed func(column string) bool) er
 func (t *TableReader) CheckKeyFeatures() error {
 	header := Rows{Names: t.names, cells: []ml.Row{}, target: t.target}
 	if absent := header.AbsentKeyFeatures(t.own, t.ownNames); len(absent) > 0 {
-		return header.AbsentError(absent, t.ownNames.Has)
+		return header.AbsentError(t.own, absent, t.ownNames.Has)
 	}
 	return nil
 }

@@ -28,7 +28,7 @@ func CheckTable(view *team.View, asked input.Rows, o consensus.Options) error {
 		if len(absent) == 0 {
 			continue
 		}
-		err := asked.AbsentError(absent, m.Names.Has)
+		err := asked.AbsentError(m.Card.Card, absent, m.Names.Has)
 		if fix := fixFor(view, asked, m); fix != nil && o.IsOwner && !m.IsBuiltIn() {
 			return fmt.Errorf("%w. %w", err, *fix)
 		}
