@@ -25,7 +25,8 @@ func otherTargetScale(own, f *File) string {
 	if !hasRange(a) || !hasRange(b) {
 		return ""
 	}
-	isFarApart := areDisjoint(a, b) && max(a.Typical, b.Typical) >= farTargetFactor*min(a.Typical, b.Typical)
+	isFarApart := areDisjoint(a, b) && max(a.Typical, b.Typical) >= farTargetFactor*min(a.Typical, b.Typical) &&
+		!isExplainedBySize(own, f, b.Typical/a.Typical)
 	var isSure bool
 	switch {
 	case hint == logHint:
@@ -39,6 +40,18 @@ func otherTargetScale(own, f *File) string {
 		return ""
 	}
 	return fmt.Sprintf(scaleConflict, a.Name, values(b), values(a), hint)
+}
+
+// isExplainedBySize reports whether a feature of f differs as its target does, by the square root of that factor at least.
+// A kiosk has lower sales than a market, but also fewer visitors.
+func isExplainedBySize(own, f *File, factor float64) bool {
+	return slices.ContainsFunc(own.Columns, func(a ml.Column) bool {
+		b := f.column(a.Name, own)
+		if !hasRange(&a) || !hasRange(b) || min(a.Typical, b.Typical) <= 0 {
+			return false
+		}
+		return math.Log(b.Typical/a.Typical)/math.Log(factor) >= 0.5
+	})
 }
 
 // otherStandardisation returns why only one of two tables is standardised, or "".

@@ -83,21 +83,22 @@ func TestOtherScaleExcludesMemberOnlyOnEvidence(t *testing.T) {
 		shop
 		stops, asks string
 	}{
-		"alike":                      {shop{"Ely", same, same}, "", ""},
-		"a logarithm":                {shop{"Ely", same, math.Log}, "log-transformed", ""},
-		"to the base 10":             {shop{"Ely", same, math.Log10}, "log-transformed", ""},
-		"in cents":                   {shop{"Ely", same, times(1000, 0)}, "same unit", ""},
-		"five times as much":         {shop{"Ely", same, times(5, 0)}, "", ""},
-		"in dozens":                  {shop{"Ely", same, times(12, 0)}, "same unit", ""},
-		"a market in another town":   {shop{"Rye", same, times(12, 0)}, "", ""},
-		"in cents in another town":   {shop{"Rye", same, times(100, 0)}, "same unit", ""},
-		"in rupees in another town":  {shop{"Rye", same, times(50, 0)}, "same unit", ""},
-		"a kiosk":                    {shop{"Ely", times(0.2, 0), times(0.04, 0)}, "", "If the units differ"},
-		"a fiftieth":                 {shop{"Rye", same, times(0.02, 0)}, "same scale", ""},
-		"a kiosk in another town":    {shop{"Rye", same, times(0.04, 0)}, "", ""},
-		"columns in another unit":    {shop{"Ely", times(1000, 0), same}, "same unit", ""},
-		"standardised":               {shop{"Ely", standard, same}, "standardised", ""},
-		"from -3.5 to 4.5 by nature": {shop{"Ely", times(8.0/60, -4.8), same}, "", "If the units differ"},
+		"alike":                       {shop{"Ely", same, same}, "", ""},
+		"a logarithm":                 {shop{"Ely", same, math.Log}, "log-transformed", ""},
+		"to the base 10":              {shop{"Ely", same, math.Log10}, "log-transformed", ""},
+		"in cents":                    {shop{"Ely", same, times(1000, 0)}, "same unit", ""},
+		"five times as much":          {shop{"Ely", same, times(5, 0)}, "", ""},
+		"in dozens":                   {shop{"Ely", same, times(12, 0)}, "same unit", ""},
+		"a market in another town":    {shop{"Rye", same, times(12, 0)}, "", ""},
+		"in cents in another town":    {shop{"Rye", same, times(100, 0)}, "same unit", ""},
+		"in rupees in another town":   {shop{"Rye", same, times(50, 0)}, "same unit", ""},
+		"a kiosk":                     {shop{"Ely", times(0.2, 0), times(0.04, 0)}, "", "If the units differ"},
+		"a market with more visitors": {shop{"Rye", times(20, 0), times(50, 0)}, "", "If the units differ"},
+		"a fiftieth":                  {shop{"Rye", same, times(0.02, 0)}, "same scale", ""},
+		"a kiosk in another town":     {shop{"Rye", same, times(0.04, 0)}, "", ""},
+		"columns in another unit":     {shop{"Ely", times(1000, 0), same}, "same unit", ""},
+		"standardised":                {shop{"Ely", standard, same}, "standardised", ""},
+		"from -3.5 to 4.5 by nature":  {shop{"Ely", times(8.0/60, -4.8), same}, "", "If the units differ"},
 	} {
 		other := c.file(t, random)
 		for _, pair := range [][]*compare.File{{own, other}, {other, own}} {
