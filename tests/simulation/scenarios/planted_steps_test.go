@@ -80,7 +80,7 @@ func (p *planted) begin(seed string) {
 		mate := p.person(name)
 		theirs := drawTable(random, personColumn, name, 200)
 		p.write(mate.path("own"), theirs.csv(theirs.rows, false))
-		if err := mate.Serve(mate.path("own"), "--name", name, "--model=linear", "--labels-from=members"); err != nil {
+		if err := mate.Serve(mate.path("own"), "--name", name, "--model=linear", "--labels-from=members", "--person=none"); err != nil {
 			p.t.Fatal(err)
 		}
 		p.members(mate)
@@ -177,13 +177,10 @@ func (p *planted) share([]string) {
 	p.secret.sharedWith = p.ana.storedToken()
 }
 
-// predict sends new rows with the dropped column through each route that asks teammates.
+// predict sends new rows with their persons and the dropped column through each route that asks teammates.
 func (p *planted) predict([]string) {
 	rows := p.table.newRows(20)
-	for i := range rows {
-		rows[i].person = -1 - i // teammates may see who is asked about, but not who is in the table
-	}
-	file := strings.ReplaceAll(p.table.csv(rows, false), personMark+"-", "visitor-")
+	file := p.table.csv(rows, false)
 	row := map[string]any{"ward": wardMark + "1", "size": 48, "age": 44, "income": 50_000, "colour": "red"}
 	requests := map[string]any{
 		"POST /consensus":       map[string]any{"features": row, "why": true, "wait": "all"},
