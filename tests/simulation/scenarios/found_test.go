@@ -505,3 +505,12 @@ func TestRowsLabelledUnderHereStayAfterIt(t *testing.T) {
 		bo labels share
 	`)
 }
+
+func TestLeavingEndsLendingAndTheHiddenTest(t *testing.T) {
+	play(t, `
+		bo types lend=true model=tree test=c
+		bo leaves
+		cy types
+		bo exports
+		bo types`)
+}

@@ -296,7 +296,7 @@ func (s *scenario) confirm(p *person, asked settings, mustWork, hasReadFiles boo
 		case isAsked && fileName(now[name]) != fileName(strings.TrimSuffix(want, "none")):
 			s.broken("a setting is not as it was asked for", "%s has %s=%s, and asked for %s", p.Name, name, now[name], want)
 		case isAsked || isUnsure || p.settings == nil || otherTable && goesWithTable:
-		case slices.Contains(consents, name) && !now.isOn(name) && p.mayHaveMoved:
+		case slices.Contains(consents, name) && !now.givesConsent(name) && p.mayHaveMoved:
 		case name == "allow-guessing" && asked["answers"]+p.unsure["answers"]+asked["id"] != "":
 		case now[name] != p.settings[name]:
 			s.broken("a setting is lost", "%s has %s=%s, and had %s", p.Name, name, now[name], p.settings[name])
@@ -326,7 +326,12 @@ func (s *scenario) confirm(p *person, asked settings, mustWork, hasReadFiles boo
 }
 
 // consents are the settings that end in another team.
-var consents = []string{"lend", "send-rows", "hand-out"}
+var consents = []string{"lend", "send-rows", "hand-out", "test"}
+
+// givesConsent is isOn, and also knows that a test is a file.
+func (s settings) givesConsent(name string) bool {
+	return s.isOn(name) || name == "test" && s[name] != ""
+}
 
 // followConsents notes the consents that a running node has ended by itself.
 func (s *scenario) followConsents(p *person) {
@@ -334,14 +339,14 @@ func (s *scenario) followConsents(p *person) {
 		return
 	}
 	now, ok := s.settingsOf(p)
-	hasEnded := func(name string) bool { return p.settings.isOn(name) && !now.isOn(name) }
+	hasEnded := func(name string) bool { return p.settings.givesConsent(name) && !now.givesConsent(name) }
 	if !ok || !slices.ContainsFunc(consents, hasEnded) {
 		return
 	}
 	s.checkSent(p, p.settings, now)
 	for _, name := range consents {
 		if hasEnded(name) {
-			p.settings[name] = "false"
+			p.settings[name] = now[name]
 		}
 	}
 	s.checkExportPolicy(p)

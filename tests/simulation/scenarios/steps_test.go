@@ -198,6 +198,7 @@ func (s *scenario) leave(p *person, _ []string) {
 		s.broken("who has left is still in the team", "%s lists %v", p.Name, team.Members)
 	}
 	p.mayHaveMoved = true
+	time.Sleep(time.Second) // the node restarts without its consents after the reply
 	s.followConsents(p)
 }
 
