@@ -127,10 +127,6 @@ func (p *Port) answer(w http.ResponseWriter, r *http.Request) {
 	conn := r.Context().Value(connKey{}).(net.Conn)
 	p.mu.Lock()
 	t := p.turn
-	if !outlastsRestart {
-		t.conns[conn] = true
-		defer p.forget(t, conn)
-	}
 	if !isStream && path != "/gossip" {
 		p.inFlight.Add(1)
 		defer p.inFlight.Done()
@@ -138,6 +134,10 @@ func (p *Port) answer(w http.ResponseWriter, r *http.Request) {
 	if !isStream && !outlastsRestart {
 		t.inFlight.Add(1)
 		defer t.inFlight.Done()
+	}
+	if !outlastsRestart {
+		t.conns[conn] = true
+		defer p.forget(t, conn) // runs before Done, or the restart could cut off a reply that is not flushed yet
 	}
 	p.mu.Unlock()
 
