@@ -39,6 +39,11 @@ func (s *Server) consensus(c *gin.Context) (any, error) {
 	if q.NoExternal && v.HasExternalVoter() {
 		return nil, problem(http.StatusConflict, "a member serves an external model: leave out no_external to query it")
 	}
+	if q.Features != nil && o.Explain && !rows.AreImages() {
+		if err := s.reserveRows(c, explain.MaxRows, rowBytes(v, len(rows.List))+rows.Size(0)); err != nil {
+			return nil, err
+		}
+	}
 	if q.Features != nil && c.GetHeader("Accept") == "text/event-stream" {
 		s.stream(c, v, rows, o, q.Quorum)
 		return nil, nil
@@ -145,11 +150,15 @@ func (s *Server) consensusTable(c *gin.Context) (any, error) {
 		if rows > maxPublicRows+1 {
 			return nil, tooManyRows(rows, maxPublicRows)
 		}
+		if err := s.reserveRows(c, rows, rowBytes(s.Team.CurrentView(), 0)); err != nil {
+			return nil, err
+		}
 	}
 	o, err := s.ParseOptions(c, &table.Options, c.Request.URL.Query())
 	if err != nil {
 		return nil, err
 	}
+	o.Explain = false // the reply has no place for it
 	v := s.AwaitWeights(c, &o)
 	scored, err := scoredtable.Predict(c.Request.Context(), v, table, o, maxBytes, func(r *consensus.Round) error {
 		_, err := s.finishRound(c, r, table.Quorum)

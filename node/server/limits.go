@@ -39,7 +39,7 @@ func (s *Server) limit(c *gin.Context) {
 		}
 		budget = s.guestBytes
 		cost = s.guestCost(c)
-		defer s.releaseTable(c)
+		defer s.releaseRows(c)
 	} else if maxUpload := s.maxUpload(c); maxUpload > 0 && s.IsLocal(c.Request) {
 		maxBytes, timeout = maxUpload, time.Hour
 	}
@@ -78,7 +78,7 @@ func (s *Server) guestCost(c *gin.Context) int64 {
 	switch {
 	case size <= smallBody:
 		return 0
-	case c.FullPath() == "/consensus/table": // it is parsed in parts, so reserveTable cannot know its size
+	case c.FullPath() == "/consensus/table": // it is parsed in parts, so reserveRows cannot know its width
 		return slot
 	}
 	return size
@@ -91,17 +91,22 @@ func tooManyLargeRequests() error {
 // reservedKey is the key, in a gin.Context, of the bytes that the request has taken from Server.tableBytes.
 const reservedKey = "reserved bytes"
 
-// reserveTable waits until the memory for a guest's table is free, and holds it until the request ends. The size of the
-// request does not bound that memory, since each row gets all of the model's columns.
-func (s *Server) reserveTable(c *gin.Context, size int64) error {
+// reserveRows waits until the memory for predicting a guest's rows is free, and holds it until the request ends. The size of
+// the request does not bound that memory: each row gets all columns and classes, and an explanation makes up rows. A
+// request that needs more than maxPublicTableBytes runs alone. Call it at most once for a request.
+func (s *Server) reserveRows(c *gin.Context, rows, bytesEach int) error {
+	if s.HasPassword(c.Request) {
+		return nil
+	}
+	size := min(int64(rows)*int64(bytesEach), maxPublicTableBytes)
 	if !acquire(c.Request.Context(), s.tableBytes, size, admissionTimeout) {
 		return tooManyLargeRequests()
 	}
-	c.Set(reservedKey, c.GetInt64(reservedKey)+size)
+	c.Set(reservedKey, size)
 	return nil
 }
 
-func (s *Server) releaseTable(c *gin.Context) {
+func (s *Server) releaseRows(c *gin.Context) {
 	if size := c.GetInt64(reservedKey); size > 0 {
 		s.tableBytes.Release(size)
 	}

@@ -17,7 +17,7 @@ import (
 const (
 	maxRequestBytes     = 512 << 20 // for parsing a request, and again for its rows and their reply
 	maxPartBytes        = 128 << 20 // for predicting one part of those rows
-	maxPublicTableBytes = 64 << 20  // for the cells of all clients without the password
+	maxPublicTableBytes = 64 << 20  // for the rows of all clients without the password
 
 	cellBytes   = 32
 	objectBytes = 400 // an empty JSON object, as a map
@@ -82,7 +82,7 @@ func (s *Server) admitTable(c *gin.Context, v *team.View, rows int, names iter.S
 		if limit := min(maxPublicRows, maxPublicTableBytes/width); rows > limit {
 			return tooManyRows(rows, limit)
 		}
-		return s.reserveTable(c, int64(rows*width))
+		return s.reserveRows(c, rows, max(width, rowBytes(v, len(seen))))
 	}
 	cells := cellBytes * max(len(seen), len(v.Self.Columns), 1)
 	limit := maxRequestBytes / (cells + replyBytes(v))
@@ -102,12 +102,21 @@ func replyBytes(v *team.View) int {
 	return replyRowBytes + replyClassBytes*len(v.Labels) + replyLabelBytes*len(v.Voters)
 }
 
+// rowBytes estimates the memory for predicting one row that is given with so many columns.
+func rowBytes(v *team.View, columns int) int {
+	for _, m := range v.Members {
+		if m.Profile != nil {
+			columns = max(columns, len(m.Columns))
+		}
+	}
+	cells := 2 * cellBytes * columns // in a model's order, and encoded for similarity
+	return cells + resultBytes + len(v.Voters)*(voteBytes+classBytes*len(v.Labels))
+}
+
 // splitRows cuts a request's rows into the fewest equal parts that can each be predicted within maxPartBytes.
 func splitRows(v *team.View, rows input.Rows) []input.Rows {
 	const minRows = 4 // so no part is a single row, which other rules apply to
-	cells := cellBytes * max(len(rows.List), len(v.Self.Columns))
-	votes := resultBytes + len(v.Voters)*(voteBytes+classBytes*len(v.Labels))
-	size := max(minRows, maxPartBytes/(2*cells+votes)) // in the model's order, and encoded for similarity
+	size := max(minRows, maxPartBytes/rowBytes(v, len(rows.List)))
 	parts := make([]input.Rows, max(1, (rows.Len()+size-1)/size))
 	for i := range parts {
 		parts[i] = rows

@@ -26,6 +26,7 @@ func (s *Server) askBatch(
 			return batch, err
 		}
 	}
+	o.Explain = false // the reply has no place for it
 	parts := splitRows(v, rows)
 	o.Timeout = (o.Timeout + time.Duration(len(parts)-1)) / time.Duration(len(parts)) // rounded up, since 0 means none
 	for i, part := range parts {

@@ -24,8 +24,8 @@ import (
 // What one explanation may cost each member.
 const (
 	maxExplainedFeatures   = 100
-	explanationRows        = 1000
-	explanationRowsWithApp = 200 // an app may need one request for each
+	MaxRows                = 1000 // approximately
+	explanationRowsWithApp = 200  // an app may need one request for each
 	explanationBytes       = 16 << 20
 	explanationTimeout     = 30 * time.Second
 )
@@ -140,7 +140,7 @@ func (e explainer) roughExplanationNote() string {
 
 // explanationBudget returns about how many rows the members are asked to predict.
 func (e explainer) explanationBudget() int {
-	rows := explanationRows
+	rows := MaxRows
 	isApp := func(v consensus.Voter) bool { return v.Outcome == api.OK && v.IsExternal() && v.MaxRows == 0 }
 	if slices.ContainsFunc(e.round.Voters, isApp) {
 		rows = explanationRowsWithApp
