@@ -6,6 +6,8 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/agnivade/levenshtein"
+
 	"caucus/internal/phrase"
 	"caucus/internal/settings"
 	"caucus/ml"
@@ -75,7 +77,7 @@ func isTypo(name, feature string) bool {
 		return false
 	}
 	hasSameEnds := a[0] == b[0] && a[len(a)-1] == b[len(b)-1]
-	return hasSameEnds && digits(a) == digits(b) && phrase.Distance(string(a), string(b)) <= 1
+	return hasSameEnds && digits(a) == digits(b) && levenshtein.ComputeDistance(string(a), string(b)) <= 1
 }
 
 func digits(name []rune) string {

@@ -4,6 +4,8 @@ package phrase
 import (
 	"fmt"
 	"strings"
+
+	"github.com/agnivade/levenshtein"
 )
 
 // Similar returns the entry of words that word is probably a misspelling of, or "".
@@ -13,7 +15,7 @@ func Similar(word string, words []string) string {
 	}
 	best, least := "", (1+len(word))/3
 	for _, w := range words {
-		if d := Distance(strings.ToLower(word), strings.ToLower(w)); d <= least {
+		if d := levenshtein.ComputeDistance(strings.ToLower(word), strings.ToLower(w)); d <= least {
 			best, least = w, d-1
 		}
 	}
@@ -23,28 +25,6 @@ func Similar(word string, words []string) string {
 		}
 	}
 	return best
-}
-
-// Distance returns the Levenshtein distance between a and b.
-func Distance(a, b string) int {
-	from, to := []rune(a), []rune(b)
-	row := make([]int, len(to)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i, r := range from {
-		diagonal := row[0]
-		row[0] = i + 1
-		for j, s := range to {
-			change := diagonal
-			if r != s {
-				change++
-			}
-			diagonal = row[j+1]
-			row[j+1] = min(change, row[j]+1, diagonal+1)
-		}
-	}
-	return row[len(to)]
 }
 
 // Count writes "1 row" or "2 rows".

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/agnivade/levenshtein"
+
 	"caucus/internal/phrase"
 	"caucus/ml"
 )
@@ -101,7 +103,7 @@ func nearestPair(features, columns []string) (feature, column string) {
 // nameDistance returns the share of letters that differ, from 0 to 1. It counts far less if one name contains the other.
 func nameDistance(a, b string) float64 {
 	const minPart = 3 // shorter names, such as id, are part of many others
-	share := float64(phrase.Distance(a, b)) / float64(max(len([]rune(a)), len([]rune(b)), 1))
+	share := float64(levenshtein.ComputeDistance(a, b)) / float64(max(len([]rune(a)), len([]rune(b)), 1))
 	isPart := strings.Contains(a, b) || strings.Contains(b, a)
 	if isPart && min(len(a), len(b)) >= minPart {
 		return share / 3
