@@ -8,7 +8,9 @@ import (
 
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
+	"github.com/goccy/go-yaml/lexer"
 	"github.com/goccy/go-yaml/parser"
+	"github.com/goccy/go-yaml/token"
 
 	"caucus/cluster/state"
 	"caucus/internal/textfile"
@@ -30,7 +32,11 @@ func ReadFile(path string) (map[string]Entry, error) {
 }
 
 func parseFile(path string, text []byte) (map[string]Entry, error) {
-	tree, err := parser.ParseBytes(text, 0)
+	tokens := lexer.Tokenize(string(text))
+	if count := countNested(tokens); count > maxNested {
+		return nil, fmt.Errorf("%s has %d lists or maps, and the limit is %d. A setting is one value, or one list", path, count, maxNested)
+	}
+	tree, err := parser.Parse(tokens, 0)
 	if err != nil {
 		return nil, atLine(path, err)
 	}
@@ -63,6 +69,24 @@ func parseFile(path string, text []byte) (map[string]Entry, error) {
 		}
 	}
 	return found, nil
+}
+
+// maxNested limits the lists and maps in a file: the parser's memory grows with the square of their depth.
+const maxNested = 1000
+
+// countNested counts the lists and maps that can nest without indentation, as in [[a]] or "- - a".
+func countNested(tokens token.Tokens) (count int) {
+	for _, t := range tokens {
+		switch t.Type {
+		case token.SequenceStartType, token.MappingStartType, token.MappingKeyType:
+			count++
+		case token.SequenceEntryType:
+			if t.PreviousType() == token.SequenceEntryType {
+				count++
+			}
+		}
+	}
+	return count
 }
 
 // resolvePath resolves a relative path from a settings file: first in the working directory, then next to that file.

@@ -16,7 +16,12 @@ import (
 	"caucus/ml/table"
 )
 
-const maxLabels = 250
+// The most classes of a target that is text, integers, or other numbers.
+const (
+	maxLabels         = 250
+	maxNumericLabels  = 50
+	maxFractionLabels = 10
+)
 
 // labelColumn returns the column to predict.
 func (f *file) labelColumn() (*table.Column, error) {
@@ -93,11 +98,13 @@ func labelsOf(c *table.Column, as string) (uses map[string]int, why string) {
 	switch n := len(uses); {
 	case n == 0:
 		return nil, "is empty"
-	case c.Form.Text && (n > maxLabels || n > c.CountNonMissing()/2 && c.CountNonMissing() > 10):
-		return nil, "has too many distinct values for classification"
+	case c.Form.Text && n > maxLabels:
+		return nil, fmt.Sprintf("has too many distinct values for classification: %d, and the limit is %d", n, maxLabels)
+	case c.Form.Text && n > c.CountNonMissing()/2 && c.CountNonMissing() > 10:
+		return nil, fmt.Sprintf("has too many distinct values for classification: %d, and the limit is half of its rows", n)
 	case c.Form.Date != "":
 		return nil, "holds dates. Convert them to numbers, such as the days until then"
-	case !c.Form.Text && (n > 50 || n > 10 && fraction):
+	case !c.Form.Text && (n > maxNumericLabels || n > maxFractionLabels && fraction):
 		return nil, manyNumbers
 	case !c.Form.Text && as != Classification && (n > 5 && amounts || n > 10 && n > c.CountNonMissing()/2): // --as labels skips this
 		return nil, manyNumbers
@@ -117,7 +124,8 @@ func (f *file) readTarget(t *Dataset, c *table.Column) error {
 	case as == Regression || as == "" && why == manyNumbers:
 		return f.readNumbers(t, c)
 	case why == manyNumbers:
-		return fmt.Errorf("%s %s. Bin them, or use regression. %w", c.Name, why, advice.DetectTask)
+		const text = "%s %s: the limit is %d, or %d with fractions. Bin them, or use regression. %w"
+		return fmt.Errorf(text, c.Name, why, maxNumericLabels, maxFractionLabels, advice.DetectTask)
 	case why != "":
 		return fmt.Errorf("%s cannot be the target: it %s", c.Name, why)
 	case as == "" && !c.Form.Text && len(uses) >= 5:

@@ -2,6 +2,7 @@ package batch
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -49,7 +50,10 @@ func (j *job) convert(ctx context.Context) error {
 		write = j.writeParquet
 	}
 	out := j.outputAt(j.Save, output.Predictions)
-	if err := out.Save(func(file io.Writer) error { return write(ctx, file) }); err != nil {
+	switch err := out.Save(func(file io.Writer) error { return write(ctx, file) }); {
+	case errors.Is(err, errNoFit):
+		return fmt.Errorf("%w. %s has all predictions as CSV", err, j.csvPath())
+	case err != nil:
 		const rest = "has all predictions as CSV. To try again, run the same command with --resume"
 		return fmt.Errorf("the %s is incomplete: %w. %s %s", j.format, err, j.csvPath(), rest)
 	}

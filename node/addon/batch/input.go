@@ -132,6 +132,9 @@ func (j *job) openInput(ctx context.Context) (err error) {
 		}
 	}
 	if j.input.pipe == nil {
+		if err := j.checkSheetRows(); err != nil {
+			return err
+		}
 		if err := j.scanInput(); err != nil {
 			return err
 		}

@@ -53,6 +53,9 @@ func Read(ctx context.Context, path string, card api.Card) (*api.File, error) {
 		return nil, err
 	}
 	defer in.close()
+	if in.size > pageBytes && !card.IsImageModel() {
+		return nil, tooLargeForPage()
+	}
 	noProgress := Screen{Progress: func(string) func(float64) { return nil }}
 	j := job{File: File{Data: path, Screen: noProgress}, input: in, card: card, client: &api.Client{}}
 	if err := j.openInput(ctx); err != nil {
@@ -60,8 +63,14 @@ func Read(ctx context.Context, path string, card api.Card) (*api.File, error) {
 	}
 	text, _, err := j.in.Part(math.MaxInt, pageBytes)
 	if _, more, _ := j.in.Part(1, 1); err == nil && more > 0 || len(j.images) > pagePictures {
-		return nil, api.NewProblem(http.StatusRequestEntityTooLarge, "this file is too large for the web UI. Split it, or use a terminal: caucus consensus FILE --save OUT.csv")
+		return nil, tooLargeForPage()
 	}
 	pictures, notes := imageCells(ctx, j.client, j.images)
 	return &api.File{CSV: text, Forms: j.forms, NeedsBOM: j.bom != "", Notes: append(j.summary.notes.Texts(), notes...), Pictures: pictures}, err
+}
+
+func tooLargeForPage() error {
+	const text = "the web UI takes at most %d MB, also after conversion to CSV, or %s images. " +
+		"Split this file, or use a terminal: caucus consensus FILE --save OUT.csv"
+	return api.NewProblem(http.StatusRequestEntityTooLarge, fmt.Sprintf(text, pageBytes>>20, thousands(pagePictures)))
 }

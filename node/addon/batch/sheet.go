@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"strconv"
@@ -30,14 +31,38 @@ type sheetColumn struct {
 	text   bool
 }
 
+// errNoFit is the cause of an error that only another format or another input ends.
+var errNoFit = errors.New("does not fit into a workbook")
+
+func tooManySheetRows() error {
+	return fmt.Errorf("the table %w, which has at most %s with the header", errNoFit, ml.CountRows(excelize.TotalRows))
+}
+
+// checkSheetRows refuses an input with more rows than the requested workbook can have. It reads the input, so that must be no pipe.
+func (j *job) checkSheetRows() error {
+	if j.format != workbookFormat {
+		return nil
+	}
+	rows, err := j.input.rows(j.Layout)
+	if err != nil {
+		return err
+	}
+	for range excelize.TotalRows {
+		if _, err := rows.NextRaw(); err != nil {
+			return nil // the end, or an error that scanning reports
+		}
+	}
+	return fmt.Errorf("%w. Save it as .csv or .parquet", tooManySheetRows())
+}
+
 // scan checks a row against Excel's limits. One non-numeric cell, such as postcode 01067, makes its whole column text.
 func (s *sheet) scan(line int, cells []string) error {
 	if line > excelize.TotalRows {
-		return fmt.Errorf("a sheet has at most %s", ml.CountRows(excelize.TotalRows))
+		return tooManySheetRows()
 	}
 	for i, cell := range cells {
 		if len(cell) > excelize.TotalCellChars && len(utf16.Encode([]rune(cell))) > excelize.TotalCellChars {
-			return fmt.Errorf("a cell in line %d has more than %s characters", line, thousands(excelize.TotalCellChars))
+			return fmt.Errorf("a cell in line %d %w, which allows %s characters", line, errNoFit, thousands(excelize.TotalCellChars))
 		}
 		if !s.warned && strings.ContainsFunc(cell, isControl) {
 			s.Say("Note: line %d has a control character, which a workbook cannot store. Save as CSV to keep it.", line)
