@@ -95,14 +95,26 @@ func (c Card) UnknownColumnNote(name string) string {
 	return fmt.Sprintf("unknown feature %.100q%s", name, oneOf(names))
 }
 
+// A Checker finds likely mistakes among the values of one column.
+type Checker struct {
+	*Column
+	encoder *Encoder // built for the first category that the column does not list as it is
+}
+
 // Check returns a warning for the user if v looks like a mistake, or "" if it looks fine.
-func (c *Column) Check(v Value) string {
-	if v.IsUnknown() || c.IsFreeText() || c.Text && slices.Contains(c.Values, v.String()) {
+func (c *Checker) Check(v Value) string {
+	if v.IsUnknown() || c.IsFreeText() {
 		return ""
 	}
 	if c.Text {
-		k, ok := NewEncoder([]Column{*c}).category(0, v)
-		if ok && !math.IsNaN(k) || len(c.Values) == MaxCategories || c.Hidden > 0 { // v is known, or c.Values may be incomplete
+		mayLackCategories := len(c.Values) == MaxCategories || c.Hidden > 0
+		if mayLackCategories || slices.Contains(c.Values, v.String()) {
+			return ""
+		}
+		if c.encoder == nil {
+			c.encoder = NewEncoder([]Column{*c.Column})
+		}
+		if k, ok := c.encoder.category(0, v); ok && !math.IsNaN(k) {
 			return ""
 		}
 		return fmt.Sprintf("unknown category %.100q for %s%s", v, c.Name, oneOf(c.Values))

@@ -110,7 +110,7 @@ func TestInvalidInputValuesGetANote(t *testing.T) {
 	} {
 		got := card.UnknownColumnNote(test.column)
 		if i := card.Find(test.column); i >= 0 {
-			got = card.Columns[i].Check(test.value)
+			got = (&ml.Checker{Column: &card.Columns[i]}).Check(test.value)
 		}
 		if got != test.want {
 			t.Errorf("%s=%s: got %q, want %q", test.column, test.value, got, test.want)

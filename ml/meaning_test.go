@@ -72,7 +72,7 @@ func TestCellsWithUnitsRangesAndMarkersParseAsNumbers(t *testing.T) {
 	if _, err := dataset.Read(strings.NewReader(column(func(int) string { return fmt.Sprint(100+rand.IntN(900), "/87") })), dataset.Options{}); !strings.Contains(fmt.Sprint(err), `/87" hold several numbers`) {
 		t.Errorf("two numbers in a cell: %v", err)
 	}
-	if note := (&ml.Column{Name: "age"}).Check(ml.Parse("inf")); note != "age is infinite (inf), and is treated as missing" {
+	if note := (&ml.Checker{Column: &ml.Column{Name: "age"}}).Check(ml.Parse("inf")); note != "age is infinite (inf), and is treated as missing" {
 		t.Errorf("the note for inf is %q", note)
 	}
 }

@@ -71,7 +71,7 @@ func TestRedactionHidesRareCategories(t *testing.T) {
 	for word, want := range map[string]string{
 		"attic": "", "atic": "", "south 2": "", "nort": "",
 	} {
-		if got := told.Check(ml.Text(word)); got != want {
+		if got := (&ml.Checker{Column: &told}).Check(ml.Text(word)); got != want {
 			t.Errorf("%s has the note %q, want %q", word, got, want)
 		}
 	}

@@ -110,7 +110,7 @@ func TestNotesNameTheCause(t *testing.T) {
 
 func TestATimeIsNoDate(t *testing.T) {
 	table := read(t, madeUp("at,y", 30, func(i int, _ *rand.Rand) string { return fmt.Sprintf("10:%02d,%d", i, i%2) }), dataset.Options{Label: "y"})
-	if reported := fmt.Sprint(table.Notes, table.Columns[0].Check(ml.Text("soon"))); strings.Contains(strings.ToLower(reported), "date") {
+	if reported := fmt.Sprint(table.Notes, (&ml.Checker{Column: &table.Columns[0]}).Check(ml.Text("soon"))); strings.Contains(strings.ToLower(reported), "date") {
 		t.Error(reported)
 	}
 }

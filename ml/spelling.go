@@ -64,6 +64,26 @@ func MatchLabel(labels []string, label string) int {
 // FindName returns the index of a column name in names, or -1. A different spelling matches if it is unambiguous.
 func FindName(names []string, name string) int { return match(names, name, ColumnKey) }
 
+// NameFinder returns FindName for one list of names, in constant time. Use it in a loop over columns.
+func NameFinder(names []string) func(name string) int {
+	exact := make(map[string]int, len(names))
+	alike := make(map[string][]int, len(names))
+	for i, name := range slices.Backward(names) { // the first of equal names wins
+		exact[name] = i
+		key := ColumnKey(name)
+		alike[key] = append(alike[key], i)
+	}
+	return func(name string) int {
+		if i, ok := exact[name]; ok {
+			return i
+		}
+		if found := alike[ColumnKey(name)]; len(found) == 1 {
+			return found[0]
+		}
+		return -1
+	}
+}
+
 func match(words []string, word string, key func(string) string) int {
 	if i := slices.Index(words, word); i >= 0 {
 		return i

@@ -1,12 +1,14 @@
 package team_test
 
 import (
+	"fmt"
 	"reflect"
 	"testing"
 
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/node/input"
+	"caucus/node/team"
 )
 
 // A usual question skips all reading. So reading must not change it for any voter.
@@ -46,7 +48,7 @@ func TestIsUsualOnlyIfNoVoterNeedsConversion(t *testing.T) {
 			t.Errorf("%s: usual is %v", c.name, got)
 		}
 		for i, m := range v.Voters {
-			if c.usual && m.CanVote() && (!reflect.DeepEqual(v.Similarity().RowsFor(i, asked), asked.Values) || m.Columns[0].Check(asked.Values[0][0]) != "") {
+			if c.usual && m.CanVote() && (!reflect.DeepEqual(v.Similarity().RowsFor(i, asked), asked.Values) || (&ml.Checker{Column: &m.Columns[0]}).Check(asked.Values[0][0]) != "") {
 				t.Errorf("%s: %s reads it as %v", c.name, m.Name, v.Similarity().RowsFor(i, asked))
 			}
 		}
@@ -60,5 +62,22 @@ func TestValueInTeammatesRangeIsClampedForMember(t *testing.T) {
 		if got[0][0] != ml.Number(want) {
 			t.Errorf("for %v, cy gets %v, want %v", asked, got[0][0], want)
 		}
+	}
+}
+
+func TestLackingIsLinearInColumns(t *testing.T) {
+	const count = 1000
+	asked := input.NewNames([]string{"Sex"})
+	p := team.Profile{}
+	p.Columns = []ml.Column{{Name: "sex_female", Max: 1}}
+	for j := range count {
+		asked.Add(fmt.Sprint("gene_", j))
+		p.Columns = append(p.Columns, ml.Column{Name: fmt.Sprint("probe_", j), Max: 9})
+	}
+	p.Names = input.NamesOf(p.Columns)
+	var lacking []int
+	allocations := testing.AllocsPerRun(1, func() { lacking = p.Lacking(asked) })
+	if len(lacking) != count || lacking[0] != 1 || allocations > 20*count {
+		t.Errorf("%d columns are lacking, after %.0f allocations", len(lacking), allocations)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 
 	"caucus/ml"
 	"caucus/node/input"
@@ -82,15 +81,27 @@ func (p *Profile) Lacks(asked input.Names) string {
 
 // Lacking returns the indexes of all of p's columns that are missing from the given columns, whether important or not.
 func (p *Profile) Lacking(asked input.Names) (indexes []int) {
-	for j, c := range p.Columns {
-		isDummyOf := func(name string) bool {
-			return strings.HasPrefix(ml.ColumnKey(c.Name), ml.ColumnKey(name)) && p.Names.Find(name) < 0 && p.Names.Has(name)
+	sources := map[string]bool{} // the keys of the given columns that p has only as one-hot columns
+	for _, name := range asked.List {
+		if p.Names.Find(name) < 0 && p.Names.Has(name) {
+			sources[ml.ColumnKey(name)] = true
 		}
-		if !asked.Has(c.Name) && !slices.ContainsFunc(asked.List, isDummyOf) {
+	}
+	for j, c := range p.Columns {
+		if !asked.Has(c.Name) && !hasPrefixIn(ml.ColumnKey(c.Name), sources) {
 			indexes = append(indexes, j)
 		}
 	}
 	return indexes
+}
+
+func hasPrefixIn(s string, prefixes map[string]bool) bool {
+	for end := range len(s) + 1 {
+		if prefixes[s[:end]] {
+			return true
+		}
+	}
+	return false
 }
 
 // differ reports whether two redacted cards show different values for a column that should hold the same data.

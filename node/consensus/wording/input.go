@@ -177,7 +177,7 @@ func (q request) markerNotes() note.List {
 
 // A voterColumn is a column on a voter's model card.
 type voterColumn struct {
-	*ml.Column
+	*ml.Checker
 	isServer bool
 }
 
@@ -194,7 +194,7 @@ func oddValueNote(voters []*team.Member, asked input.Rows, column int) (text str
 	known := make([]voterColumn, 0, 8)
 	for _, m := range voters {
 		if c := m.Column(asked.List[column]); c != nil {
-			known = append(known, voterColumn{c.ForDecimals(asked.Values, column), m.IsServer()})
+			known = append(known, voterColumn{&ml.Checker{Column: c.ForDecimals(asked.Values, column)}, m.IsServer()})
 		}
 	}
 	for _, row := range asked.Values {

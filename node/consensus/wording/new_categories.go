@@ -75,7 +75,7 @@ func listedCategories(voters []*team.Member, name string) (known []voterColumn, 
 		if c.Hidden <= len(c.Values) {
 			c.Hidden = 0
 		}
-		known = append(known, voterColumn{&c, m.IsServer()})
+		known = append(known, voterColumn{&ml.Checker{Column: &c}, m.IsServer()})
 		isRelied = isRelied || slices.Contains(m.Facts.ImportantFeatures(), c.Name)
 	}
 	return known, isRelied
