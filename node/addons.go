@@ -42,7 +42,7 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 	if err := lend.Start(s, c.lendConfig(heldOut)); err != nil {
 		return err
 	}
-	labelled, err := labels.Start(s, c.labelsConfig())
+	labelled, err := labels.Start(s, c.labelsConfig(), uploadReader)
 	if err != nil {
 		return err
 	}

@@ -175,7 +175,7 @@ func (c *Client) AddLabels(ctx context.Context, rows []Labelled) (Labels, error)
 
 // AddTable gives the node a table of labelled rows.
 func (c *Client) AddTable(ctx context.Context, t TestTable) (Labels, error) {
-	return call[Labels](ctx, c, http.MethodPost, "/labels/table", t)
+	return upload[Labels](ctx, c, "/labels/table/rows.csv", t)
 }
 
 // UndoLabels takes back the rows that were labelled last.
@@ -198,11 +198,9 @@ func (c *Client) ClearLabels(ctx context.Context) (Labels, error) {
 	return call[Labels](ctx, c, http.MethodPost, "/labels/clear", nil)
 }
 
-// Evaluate scores the members on a test table. It has no timeout, because a large table takes long.
+// Evaluate scores the members on a test table.
 func (c *Client) Evaluate(ctx context.Context, t TestTable) (Evaluation, error) {
-	noTimeout := *c
-	noTimeout.http.Timeout = 0
-	return call[Evaluation](ctx, &noTimeout, http.MethodPost, "/evaluate", t)
+	return upload[Evaluation](ctx, c, "/evaluate/rows.csv", t)
 }
 
 // Weights returns the weight of each member's vote.
@@ -281,10 +279,14 @@ func (c *Client) do(ctx context.Context, method, path string, body any) ([]byte,
 // send sends a request, and returns the response if its status is a success. The caller must close its body.
 func (c *Client) send(ctx context.Context, method, path string, body any) (*http.Response, error) {
 	contentType := "application/json"
-	text, isColumnar := body.(columnarBody)
-	if isColumnar {
-		contentType = columnar.ContentType
-	} else if body != nil {
+	var text []byte
+	switch body := body.(type) {
+	case nil:
+	case columnarBody:
+		text, contentType = body, columnar.ContentType
+	case testBody:
+		text, contentType = body, TestContentType
+	default:
 		var err error
 		if text, err = json.Marshal(body); err != nil {
 			return nil, err
@@ -336,7 +338,7 @@ func (c *Client) readReply(ctx context.Context, resp *http.Response) ([]byte, er
 func (c *Client) foreignError(resp *http.Response, sent int) string {
 	if resp.StatusCode == http.StatusRequestEntityTooLarge {
 		return fmt.Sprintf("a proxy in front of %s rejects a request of %d KB as too large (HTTP 413). "+
-			"Send fewer rows, or raise its limit. In nginx: client_max_body_size 64m;", c.URL, (sent+1023)>>10)
+			"Send fewer rows, or raise its limit. In nginx: client_max_body_size 512m;", c.URL, (sent+1023)>>10)
 	}
 	return fmt.Sprintf("%s does not reply like a Caucus node (HTTP %s)", c.URL, resp.Status)
 }

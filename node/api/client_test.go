@@ -34,7 +34,7 @@ func TestClient(t *testing.T) {
 				return
 			}
 			w.Write([]byte(`{"prediction":0,"label":"setosa"}`))
-		case "/evaluate":
+		case "/evaluate/rows.csv":
 			http.Error(w, "<html>nginx</html>", http.StatusRequestEntityTooLarge)
 		default:
 			http.NotFound(w, r)

@@ -40,7 +40,7 @@ func (s *Server) limit(c *gin.Context) {
 		budget = s.guestBytes
 		cost = s.guestCost(c)
 		defer s.releaseRows(c)
-	} else if maxUpload := s.maxUpload(c); maxUpload > 0 && s.IsLocal(c.Request) {
+	} else if maxUpload := s.maxUpload(c); maxUpload > 0 {
 		maxBytes, timeout = maxUpload, time.Hour
 	}
 	if size != 0 && s.isImageForm(c) {
@@ -122,11 +122,15 @@ func acquire(ctx context.Context, budget *semaphore.Weighted, cost int64, wait t
 	return budget.Acquire(ctx, cost) == nil
 }
 
-// maxUpload returns the limit that the request's route has set with [Route.Upload], or 0.
+// maxUpload returns the limit that the request's route has set with [Route.Upload] or [Route.RemoteUpload], or 0.
 func (s *Server) maxUpload(c *gin.Context) int64 {
 	for _, r := range s.routes {
-		if r.matches(c) {
+		switch {
+		case r.maxUpload == 0 || !r.matches(c):
+		case s.IsLocal(c.Request):
 			return r.maxUpload
+		default:
+			return r.maxRemote
 		}
 	}
 	return 0

@@ -28,6 +28,7 @@ type Route struct {
 	handle       Handler
 	sendError    func(*gin.Context, error)
 	maxUpload    int64 // size limit of a request body from the node's owner on localhost; 0 means the usual limit
+	maxRemote    int64 // the same for the owner elsewhere, or behind a proxy
 
 	tag     Tag
 	summary string // text for /docs; a route without one is not listed
@@ -61,6 +62,12 @@ func (r *Route) Query(parameters any) *Route {
 // Upload raises the body limit to maxBytes for the node's owner on localhost. The handler must stream the body to disk.
 func (r *Route) Upload(maxBytes int64) *Route {
 	r.maxUpload = maxBytes
+	return r
+}
+
+// RemoteUpload raises the body limit to maxBytes for a client elsewhere that has the password. Call [Route.Upload] too.
+func (r *Route) RemoteUpload(maxBytes int64) *Route {
+	r.maxRemote = maxBytes
 	return r
 }
 

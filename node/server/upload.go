@@ -1,9 +1,14 @@
 package server
 
 import (
+	"errors"
 	"io"
+	"net/http"
+	"strings"
 
 	"github.com/gin-gonic/gin"
+
+	"caucus/node/api"
 )
 
 // MaxUpload is the maximum size of one upload in bytes. The readers of tables and images have their own limits.
@@ -12,3 +17,23 @@ const MaxUpload = 2 << 30
 // DiscardBody reads and drops the rest of the request body. If the node replies with an error before it has read the whole
 // upload, Firefox and Safari show a broken connection instead of that error.
 func DiscardBody(c *gin.Context) { _, _ = io.Copy(io.Discard, c.Request.Body) }
+
+// DecodeTest reads a body of api.TestContentType.
+func DecodeTest(c *gin.Context) (table api.TestTable, err error) {
+	var body strings.Builder
+	body.Grow(int(min(max(0, c.Request.ContentLength), api.MaxTest)))
+	_, err = io.Copy(&body, http.MaxBytesReader(c.Writer, c.Request.Body, api.MaxTest))
+	if _, isTooLarge := errors.AsType[*http.MaxBytesError](err); isTooLarge {
+		return table, api.TestTooLarge(api.MaxTest)
+	} else if err != nil {
+		return table, err
+	}
+	line, rows, _ := strings.Cut(body.String(), "\n")
+	header := []byte(line)
+	if err := checkJSONSize(header); err != nil {
+		return table, err
+	}
+	err = api.ParseJSON(header, &table)
+	table.CSV = rows
+	return table, err
+}

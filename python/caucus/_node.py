@@ -8,24 +8,28 @@ import urllib.error
 import urllib.parse
 import urllib.request
 import warnings
+from collections.abc import Iterable
 from html import escape
 from typing import Any
 
 from . import _columnar as columnar
+from . import _upload as upload
 from ._advice import forget, in_python, notes_of
 from ._confirm import confirm
 from ._copies import save
+from ._http import build_opener
 from ._labels import values_of
 from ._overrule import checked_threshold
-from ._scoreboard import Scoreboard, question_of
+from ._scoreboard import Scoreboard
 from ._secrets import Secret, is_pickling_for_worker, look_up, withhold
 from ._settings import keywords_of, request_of
 from ._version import check_node
 
 LOCAL = ("http://localhost:", "http://127.0.0.1:")  # no proxy can reach these
 # Uses no proxy. It is built once, since each new opener loads all TLS root certificates.
-_DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+_DIRECT = build_opener(proxies={})
 shared = []  # the nodes of this notebook, the last one last
+Body = bytes | Iterable[bytes] | None
 
 
 class Node(contextlib.AbstractContextManager):
@@ -148,13 +152,16 @@ class Node(contextlib.AbstractContextManager):
             If members have `send_rows`, "gains" has the scores that they report for their own rows, alone and
             together. They print as a second table, and `gains_frame()` returns them as a DataFrame.
         """
-        question = None if X is None and y is None else question_of(X, y, self.ask("/card"))
+        body = None if X is None and y is None else upload.Upload(X, y, self.ask("/card"))
         query = {"for": for_ or ""}
         if threshold is not None:
             card = self.ask("/card")
             values = values_of(card["classes"], list(self.labels.values()), self.labels)
             query["threshold"] = json.dumps(checked_threshold(threshold, card, values))
-        return Scoreboard(self.ask("/evaluate?" + urllib.parse.urlencode(query), question))
+        if body is None:
+            return Scoreboard(self.ask("/evaluate?" + urllib.parse.urlencode(query)))
+        path = "/evaluate/rows.csv?" + urllib.parse.urlencode(query)
+        return Scoreboard(json.loads(self._send(path, body, None, upload.CONTENT_TYPE)))  # a large table takes long
 
     def save(self, file: Any) -> None:
         """Export the lent model or predictions, for teammates to pass to `share` as `with_`.
@@ -244,7 +251,7 @@ class Node(contextlib.AbstractContextManager):
         columns, meta = columnar.decode(self._send("/consensus", body, _socket_timeout(meta), columnar.CONTENT_TYPE))
         return list(map(list, columns)), meta
 
-    def _send(self, path: str, body: bytes | None, timeout: float | None, content_type: str = "") -> bytes:
+    def _send(self, path: str, body: Body, timeout: float | None, content_type: str = "") -> bytes:
         if self._fingerprint:
             self._find_password()
             # A public route would take a wrong password for that of a guest.
@@ -259,7 +266,7 @@ class Node(contextlib.AbstractContextManager):
         return self._request(path, body, timeout, content_type)
 
     def _request(
-        self, path: str, body: bytes | None, timeout: float | None, content_type: str, method: str | None = None
+        self, path: str, body: Body, timeout: float | None, content_type: str, method: str | None = None
     ) -> bytes:
         bearer = Secret("Bearer " + self.password.strip())
         if not (bearer.isascii() and bearer.isprintable()):  # the error of http.client would quote it
@@ -270,13 +277,13 @@ class Node(contextlib.AbstractContextManager):
         if content_type:
             headers["Content-Type"] = content_type
         request = urllib.request.Request(self.url + path, body, headers, method=method)
-        opener = _DIRECT if self.url.startswith(LOCAL) else urllib.request.build_opener()
+        opener = _DIRECT if self.url.startswith(LOCAL) else build_opener()
         try:
             with opener.open(request, timeout=timeout) as reply:
                 return reply.read()
         except urllib.error.HTTPError as e:
             text = e.read().decode(errors="replace")
-            text = json.loads(text)["error"] if text.startswith("{") else f"{self.url} is not a Caucus node: {e}"
+            text = json.loads(text)["error"] if text.startswith("{") else _foreign_error(self.url, e)
             if e.code == http.HTTPStatus.UNAUTHORIZED and self.password:
                 text += "\nThen assign it to node.password."
             raise RuntimeError(in_python(text)) from None  # _copies.save reads the status in __context__
@@ -304,6 +311,14 @@ def _socket_timeout(question: Any) -> float | None:
         return None
     seconds = re.fullmatch(r"(\d+\.?\d*)s", str(options.get("timeout")))
     return 120 + (float(seconds[1]) if seconds else 0)
+
+
+def _foreign_error(url: str, error: urllib.error.HTTPError) -> str:
+    """Explain an error reply that is not from a node, such as a proxy's."""
+    if error.code == http.HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
+        advice = f"Send fewer rows, or raise its limit. In nginx: client_max_body_size {upload.MAX_MB}m;"
+        return f"a proxy in front of {url} rejects the request as too large (HTTP 413). {advice}"
+    return f"{url} is not a Caucus node: {error}"
 
 
 def _accuracy(score: dict[str, Any]) -> str:

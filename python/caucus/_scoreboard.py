@@ -1,23 +1,17 @@
-"""Gets the scoreboard of a node, and shows it as a table."""
+"""Shows the scoreboard of a node as a table."""
 
-import csv
-import io
 from collections.abc import Sequence
 from html import escape
 from typing import Any
 
 from ._advice import CONTROL, in_python, notes_of, warn_each_time
-from ._answers import answers_of
-from ._cells import names_of, rows_of, word
 from ._fixes import SENTENCES, with_fix
-from ._ids import ids_in_index
 
 # codes of findings
 NEEDS_NEW_ROWS = {"too_good", "leak", "lacks_column", "other_values", "knows_part", "few_in_common", "random_folds"}
 NEW_ROWS = "To evaluate on new rows: node.evaluate(X_new, y_new)"
 FOR_UNSCORED = {"send_rows", "ask_to_lend"}  # codes of advice
 GAINS_TITLE = "Each member on its own rows, as it reports:"
-ANSWER = "true target value"
 # A notebook shows the columns of the terminal, and these optional ones, by their titles in the reply.
 TITLES = {"right, with decimal", "AUC", "weight"}
 LINE_LABELS = {"joint": "ensemble", "anyone": "ensemble (for anyone)", "mean": "unweighted mean"}
@@ -177,23 +171,3 @@ def _board_scores(board: dict[str, Any]) -> list[dict[str, Any]]:
     if line := board.get("always"):
         lines.append({"name": f"baseline ({line['name']})", metric: line["figure"]})
     return lines
-
-
-def question_of(X: Any, y: Any, card: dict[str, Any]) -> dict[str, Any]:
-    """Return the body of POST /evaluate for some rows and their answers."""
-    if X is None or y is None:
-        raise ValueError("pass both X and y, or neither: node.evaluate(X_new, y_new)")
-    if any(column.get("picture") for column in card["columns"]):
-        raise ValueError("to evaluate on images, pass their folder to the command: !caucus evaluate FOLDER")
-    rows, answers = rows_of(X), answers_of(y)[0]
-    if len(rows) != len(answers):
-        raise ValueError(f"X has {len(rows)} rows, but y has {len(answers)}")
-    text = io.StringIO()
-    writer = csv.writer(text)
-    names = names_of(X) or [column["name"] for column in card["columns"]]
-    label = card["target"] if card.get("target") and card["target"] not in names else ANSWER
-    if ids := ids_in_index(X, card):
-        names, rows = [*names, card["id_column"]], [[*row, id] for row, id in zip(rows, ids)]
-    writer.writerow([*names, label])
-    writer.writerows([*row, word(answer)] for row, answer in zip(rows, answers))
-    return {"csv": text.getvalue(), "label": label}

@@ -6,8 +6,8 @@ import sys
 from collections.abc import Sequence
 from typing import Any
 
-from ._cells import Column, Columns, transpose
-from ._frames import column_names, frame_like, is_frame, is_nullable, library_of, numpy_dtype
+from ._cells import Column, Columns, cells_of, transpose
+from ._frames import column_names, frame_like, is_frame, is_nullable, is_numeric, library_of, numpy_dtype
 from ._frames import series_like, series_of, whole_number_range
 
 SPARSE_COLUMNS = 10_000  # a question has a value for each column, also for the zeros
@@ -21,6 +21,22 @@ def count_of(X: Any) -> int:
     if not hasattr(X, "__len__"):  # such as a DMatrix or a LazyFrame
         raise TypeError(f"cannot read rows from a {type(X).__name__}: pass a data frame, an array or a list")
     return len(X)
+
+
+def is_sparse(X: Any) -> bool:
+    """Return whether X is a sparse table of SciPy, or a data frame of sparse columns."""
+    return hasattr(X, "toarray") or (library_of(X) == "pandas" and is_frame(X) and hasattr(X, "sparse"))
+
+
+def sliceable(X: Any) -> Any:
+    """Return a table in a form that part_of takes. Arrays of numbers and data frames are not copied."""
+    if hasattr(X, "tocsr"):
+        return X.tocsr()
+    return X if library_of(X) or is_numeric(X) else cells_of(X)
+
+
+def part_of(table: Any, rows: slice) -> Any:
+    return getattr(table, "iloc", table)[rows]
 
 
 def step_of(X: Any) -> int:
@@ -88,8 +104,9 @@ class Tables:
         dtype = float if unfit else X.dtype
         if X.dtype.kind in "SU":  # a new word may be longer, and NaN must not become the text "nan"
             dtype = object if any(x != x for values in table for x in values) else X.dtype.kind
-        array = sys.modules["numpy"].array(transpose(cells), dtype=dtype)
-        return type(X)(array) if hasattr(X, "toarray") else array
+        if hasattr(X, "toarray"):  # transpose would make an object of each zero
+            return type(X)(sys.modules["numpy"].array(cells, dtype=dtype).T)
+        return sys.modules["numpy"].array(transpose(cells), dtype=dtype)
 
     def _frame(self, cells: Columns, unfit: set[int]) -> Any:
         """Return a data frame, or a single column. Arrays are for speed: a Series takes longer than many models."""

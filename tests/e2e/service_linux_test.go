@@ -161,8 +161,18 @@ func TestNginx(t *testing.T) {
 			if _, err := knn.Predict(t.Context(), large); strings.Contains(fmt.Sprint(err), "413") {
 				t.Errorf("a request of 2 MB: %v", err)
 			}
+			rows := api.TestTable{CSV: "petal_length,remark,species\n" + strings.Repeat("1.41,"+strings.Repeat("x", 700<<10)+",setosa\n", 100)}
+			if e, err := knn.Evaluate(t.Context(), rows); err != nil || e.Rows != 100 {
+				t.Errorf("a test set of 70 MB: %d rows, %v", e.Rows, err)
+			}
 
 			stranger := api.NewClient(url, "").On(browser)
+			if _, err := stranger.AddTable(t.Context(), rows); !strings.Contains(fmt.Sprint(err), "needs the password") {
+				t.Errorf("a stranger's upload: %v", err)
+			}
+			if _, err := stranger.Predict(t.Context(), large); !strings.Contains(fmt.Sprint(err), "larger than 1 MB") {
+				t.Errorf("a stranger's request of 2 MB: %v", err)
+			}
 			if members, err := stranger.Members(t.Context()); err == nil {
 				t.Errorf("a stranger sees the members: %v", members)
 			}

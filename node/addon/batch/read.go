@@ -1,8 +1,10 @@
 package batch
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"math"
 	"net/http"
 	"os"
@@ -16,6 +18,7 @@ import (
 type Test struct {
 	Path, Column, Sheet string
 	Persisted           bool // the node will store the test, so its images may reach members who join later
+	MaxBytes            int  // of a table as CSV; by default api.MaxTest
 }
 
 // Read loads the test set as images or as CSV, whichever the model card calls for. It also returns notes for the user.
@@ -31,16 +34,25 @@ func (t Test) Read(ctx context.Context, c *api.Client, card api.Card) (test api.
 		return test, nil, err
 	}
 	defer file.Close()
-	test.Label = t.Column
-	layout := tablefile.Layout{Sheet: t.Sheet, Names: ml.Names(card.Columns), SkipRangeIndex: t.Persisted && card.ID == ""}
-	rows, err := tablefile.Open(file, layout)
-	if err == nil {
-		test.CSV, _, err = rows.Part(math.MaxInt, math.MaxInt) // read all rows
-	}
-	if err != nil {
+	if test, notes, err = t.readTable(file, card); err != nil {
 		return test, nil, fmt.Errorf("%s: %w", t.Path, err)
 	}
-	return test, rows.Notes(), nil
+	return test, notes, nil
+}
+
+// readTable converts a table to CSV. It takes Parquet only from an *os.File.
+func (t Test) readTable(file io.Reader, card api.Card) (test api.TestTable, notes []string, err error) {
+	layout := tablefile.Layout{Sheet: t.Sheet, Names: ml.Names(card.Columns), SkipRangeIndex: t.Persisted && card.ID == ""}
+	rows, err := tablefile.Open(file, layout)
+	if err != nil {
+		return test, nil, err
+	}
+	limit := cmp.Or(t.MaxBytes, api.MaxTest)
+	text, _, err := rows.Part(math.MaxInt, limit)
+	if len(text) >= limit {
+		return test, nil, api.TestTooLarge(limit)
+	}
+	return api.TestTable{CSV: text, Label: t.Column}, rows.Notes(), err
 }
 
 // pageBytes and pagePictures limit a file for the web page to what a browser can hold in memory.

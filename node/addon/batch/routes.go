@@ -38,7 +38,10 @@ func Start(srv *server.Server, files Uploads) UploadReader {
 func (s UploadReader) readUpload(c *gin.Context) (any, error) {
 	defer server.DiscardBody(c)
 	if !s.server.IsLocal(c.Request) {
-		return s.readRemote(c)
+		if err := s.checkRemote(c); err != nil {
+			return nil, err
+		}
+		return input.ReadFile(c.Request.Body)
 	}
 	var file *api.File
 	err := s.files.WithBody(s.server, c, func(path string, card api.Card) (err error) {
@@ -50,31 +53,10 @@ func (s UploadReader) readUpload(c *gin.Context) (any, error) {
 	return file, err
 }
 
-// readRemote reads a table that was sent from another machine. It refuses folders and images.
-func (s UploadReader) readRemote(c *gin.Context) (*api.File, error) {
+// checkRemote refuses folders and images, for an upload from another machine.
+func (s UploadReader) checkRemote(c *gin.Context) error {
 	if c.ContentType() == gin.MIMEMultipartPOSTForm || s.server.Team.CurrentView().Schema.IsImageModel() {
-		return nil, api.NewProblem(http.StatusForbidden, "folders and images can be uploaded only from this node's machine. From here, use a terminal: caucus consensus FOLDER")
+		return api.NewProblem(http.StatusForbidden, "folders and images can be uploaded only from this node's machine. From here, use a terminal: caucus consensus FOLDER")
 	}
-	return input.ReadFile(c.Request.Body)
-}
-
-// WithTest calls use with the labelled rows in the request body, and with notes on how they were read.
-func (s UploadReader) WithTest(c *gin.Context, use func(table api.TestTable, notes []string) error) error {
-	defer server.DiscardBody(c)
-	if !s.server.IsLocal(c.Request) {
-		file, err := s.readRemote(c)
-		if err != nil {
-			return err
-		}
-		return use(api.TestTable{CSV: file.CSV, Label: c.Query("label")}, s.files.StripDirs(file.Notes))
-	}
-	return s.files.WithBody(s.server, c, func(path string, card api.Card) error {
-		// Persisted makes Read refuse a table that lists image files outside the upload.
-		test := Test{Path: path, Column: c.Query("label"), Sheet: c.Query("sheet"), Persisted: true}
-		table, notes, err := test.Read(c.Request.Context(), &api.Client{IsLocal: true}, card)
-		if err != nil {
-			return err
-		}
-		return use(table, s.files.StripDirs(notes))
-	})
+	return nil
 }

@@ -37,7 +37,7 @@ type Leaderboard interface {
 // A TestReader reads uploaded test files.
 type TestReader interface {
 	// WithTest calls use with the labelled rows in the request body, and with notes on how they were read.
-	WithTest(c *gin.Context, use func(table api.TestTable, notes []string) error) error
+	WithTest(c *gin.Context, isStored bool, use func(table api.TestTable, notes []string) error) error
 }
 
 type routes struct {
@@ -55,8 +55,8 @@ func Start(srv *server.Server, evaluator *scoring.Evaluator, board Leaderboard, 
 		"Scores of each member and of the ensemble, on this node's table and labelled rows.")
 	s.Route("POST /evaluate", server.Owner, s.evaluate).Doc(server.TagScores, api.TestTable{}, api.Evaluation{},
 		"Scores on a labelled CSV file. Its features are sent to the members.")
-	s.Route("POST /evaluate/:name", server.Owner, s.evaluateUpload).Upload(server.MaxUpload).Query(uploadQuery{}).Doc(server.TagScores, server.AnyFile, api.Evaluation{},
-		"Scores on an uploaded file or folder of images.")
+	s.Route("POST /evaluate/:name", server.Owner, s.evaluateUpload).Upload(server.MaxUpload).RemoteUpload(api.MaxTest).
+		Query(uploadQuery{}).Doc(server.TagScores, server.AnyFile, api.Evaluation{}, "Scores on an uploaded file or folder of images.")
 	s.Route("GET /report", server.Owner, s.report).Doc(server.TagScores, nil, server.File{"text/html"},
 		"The leaderboard as a printable HTML report: that of the hidden test, if there is one.")
 	s.Route("GET /report.csv", server.Owner, s.report).Doc(server.TagScores, nil, server.File{"text/csv"},
@@ -143,7 +143,7 @@ func (s routes) evaluate(c *gin.Context) (any, error) {
 // evaluateUpload is like evaluate, but the request body is the raw file or folder.
 func (s routes) evaluateUpload(c *gin.Context) (any, error) {
 	var reply *api.Evaluation
-	err := s.uploads.WithTest(c, func(table api.TestTable, notes []string) (err error) {
+	err := s.uploads.WithTest(c, false, func(table api.TestTable, notes []string) (err error) {
 		if reply, err = s.evaluateTable(c, table); err == nil {
 			reply.Noted = api.NewNoted(append(note.Warnings(notes...), reply.NoteList()...))
 		}

@@ -85,7 +85,7 @@ type Config struct {
 
 // Start opens this node's labelled rows, serves /labels, and shares the rows with members. It also fetches the rows of the
 // members named in c.From, if they predict the same target.
-func Start(srv *server.Server, c Config) (*Store, error) {
+func Start(srv *server.Server, c Config, uploads TestReader) (*Store, error) {
 	t := srv.Team
 	s, err := Open(t.Folder, c, t.Log)
 	if err != nil {
@@ -102,7 +102,7 @@ func Start(srv *server.Server, c Config) (*Store, error) {
 		s.announce(s.digest())
 		s.changed()
 	}
-	routes{srv, s}.add()
+	routes{srv, s, uploads}.add()
 	t.Cluster.HandleFetch(topicLabels, func(from identity.ID, have []byte, w io.Writer) error {
 		if !t.Cluster.IsTeammate(from, s.sharedWith()) {
 			return errors.New("no labelled row is shared with this team")

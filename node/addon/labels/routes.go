@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"hash/crc32"
-	"io"
 	"net/http"
 	"slices"
 	"strconv"
@@ -21,9 +19,16 @@ import (
 	"caucus/node/server"
 )
 
+// A TestReader reads uploaded files.
+type TestReader interface {
+	// WithTest calls use with the labelled rows in the request body, and with notes on how they were read.
+	WithTest(c *gin.Context, isStored bool, use func(table api.TestTable, notes []string) error) error
+}
+
 type routes struct {
 	*server.Server
-	store *Store
+	store   *Store
+	uploads TestReader
 }
 
 func (s routes) add() {
@@ -33,6 +38,8 @@ func (s routes) add() {
 		"Add labelled rows, on which the node fits its voting weights. Only a label for the same round replaces an earlier one.")
 	s.Route("POST /labels/table", server.Owner, s.addLabelTable).Doc(server.TagScores, api.TestTable{}, api.Labels{},
 		"Add labelled rows from a CSV file with a target column.")
+	s.Route("POST /labels/table/:name", server.Owner, s.addUpload).Upload(server.MaxUpload).RemoteUpload(api.MaxTest).
+		Query(uploadQuery{}).Doc(server.TagScores, server.AnyFile, api.Labels{}, "Add labelled rows from an uploaded file or folder of images.")
 	s.Route("POST /labels/undo", server.Owner, s.changeLabels(s.store.Undo)).Doc(server.TagScores, nil, api.Labels{},
 		"Undo the last addition of labelled rows.")
 	s.Route("POST /labels/clear", server.Owner, s.changeLabels(s.store.Clear)).Doc(server.TagScores, nil, api.Labels{},
@@ -141,7 +148,7 @@ func (s routes) addLabels(c *gin.Context) (any, error) {
 		}
 		rows = append(rows, s.store.observation(row.Pack(), l.Round))
 	}
-	return s.saveLabels(v.Labels, rows, 0)
+	return s.saveLabels(v.Labels, rows, 0, nil)
 }
 
 // addLabelTable stores the rows of a CSV file in which one column has the true labels.
@@ -150,6 +157,24 @@ func (s routes) addLabelTable(c *gin.Context) (any, error) {
 	if err := server.DecodeJSON(c, &t); err != nil {
 		return nil, err
 	}
+	return s.addTable(c, t, nil)
+}
+
+type uploadQuery struct {
+	Label string `query:"label" description:"the target column"`
+	Sheet string `query:"sheet" description:"name of the worksheet"`
+}
+
+// addUpload is like addLabelTable, but the request body is the file or folder.
+func (s routes) addUpload(c *gin.Context) (reply any, err error) {
+	err = s.uploads.WithTest(c, true, func(t api.TestTable, notes []string) (err error) {
+		reply, err = s.addTable(c, t, notes)
+		return err
+	})
+	return reply, err
+}
+
+func (s routes) addTable(c *gin.Context, t api.TestTable, notes []string) (any, error) {
 	if err := s.checkHere(c, t.Here); err != nil {
 		return nil, err
 	}
@@ -158,23 +183,16 @@ func (s routes) addLabelTable(c *gin.Context) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	var rows []Packed
-	for part, err := table.Next(); err != io.EOF; part, err = table.Next() {
-		if err != nil {
-			return nil, err
-		}
-		for i, right := range part.Truth {
-			if right != "" {
-				rows = append(rows, Row{Features: part.ValuesByName(i), Label: right}.Pack())
-			}
-		}
+	rows, left, err := sampleRows(table)
+	if err != nil {
+		return nil, err
 	}
-	return s.saveLabels(v.Labels, rows, noRoom)
+	return s.saveLabels(v.Labels, rows, noRoom+left, notes)
 }
 
 // saveLabels stores the rows, except those with a label that no model knows. skipped counts rows that the caller has
-// already left out for lack of room.
-func (s routes) saveLabels(known []string, rows []Packed, skipped int) (any, error) {
+// already left out for lack of room, and notes say how it has read them.
+func (s routes) saveLabels(known []string, rows []Packed, skipped int, notes []string) (any, error) {
 	unknown := ""
 	kept := slices.DeleteFunc(slices.Clone(rows), func(r Packed) bool {
 		if _, isNumber := ml.ReadNumber(r.Label); ml.MatchLabel(known, r.Label) >= 0 || len(known) == 0 && isNumber {
@@ -199,7 +217,6 @@ func (s routes) saveLabels(known []string, rows []Packed, skipped int) (any, err
 	}
 	s.Team.Refresh() // rebuild the view at once, so that the next batch waits until members are scored on the new rows
 	reply := s.labelsNow()
-	var notes []string
 	if left := len(rows) - len(kept); left > 0 {
 		notes = append(notes, fmt.Sprintf("skipped %d of %d rows: no model can predict %.40q", left, len(rows), unknown))
 	}
@@ -212,27 +229,4 @@ func (s routes) saveLabels(known []string, rows []Packed, skipped int) (any, err
 	}
 	reply.Note = cmp.Or(strings.Join(notes, "; "), reply.Note)
 	return reply, nil
-}
-
-// maxImages limits the images of one table. Each takes 20 KB as a labelled row.
-const maxImages = 3000
-
-// sampleImages keeps maxImages cells of a column of images, chosen by hash. It sets the other cells to "", and returns
-// how many those are.
-func sampleImages(cells []string) (emptied int) {
-	if len(cells) <= maxImages {
-		return 0
-	}
-	hashes := make([]uint32, len(cells))
-	for i, cell := range cells {
-		hashes[i] = crc32.ChecksumIEEE([]byte(cell))
-	}
-	last := slices.Sorted(slices.Values(hashes))[maxImages-1]
-	for i, hash := range hashes {
-		if hash > last {
-			cells[i] = ""
-			emptied++
-		}
-	}
-	return emptied
 }
