@@ -55,12 +55,23 @@ def cells_of(X: Any) -> list[Sequence[Any]]:
     if is_frame(X):
         return as_list(X) or [[]] * len(X)
     if hasattr(X, "toarray"):  # SciPy's sparse tables
-        X = X.toarray()
-    elif library_of(X):  # a single column
+        return _sparse_rows(X)
+    if library_of(X):  # a single column
         return [[cell] for cell in as_list(X)]
-    elif getattr(getattr(X, "dtype", None), "kind", "") in ("m", "M"):  # tolist would make numbers of numpy's dates
+    if getattr(getattr(X, "dtype", None), "kind", "") in ("m", "M"):  # tolist would make numbers of numpy's dates
         return [list(row) for row in X.reshape(len(X), -1)]
     return [row if isinstance(row, (list, tuple)) else [row] for row in as_list(X)]
+
+
+def _sparse_rows(X: Any) -> list[Sequence[Any]]:
+    """Return what toarray().tolist() does, but with one object for all zeros, which takes a fifth of the memory."""
+    X = X.tocoo(copy=True)
+    X.sum_duplicates()
+    zero = X.dtype.type(0).item()
+    rows = [[zero] * X.shape[1] for _ in range(X.shape[0])]
+    for row, column, value in zip(X.row.tolist(), X.col.tolist(), X.data.tolist()):
+        rows[row][column] = value
+    return list(rows)
 
 
 def rows_of(X: Any, infinite: Callable[[float], None] = lambda x: None) -> list[Any]:

@@ -12,11 +12,13 @@ from ._cells import Columns, cells_of, names_of, plain, transpose
 from ._columnar import MAX_NUMBER, as_numbers
 from ._frames import is_frame, is_numeric, series_of
 from ._ids import ids_in_index
+from ._table import is_sparse, part_of, sliceable
 
 BATCH_ROWS = 1000
 # A value takes 8 bytes, and a request at most 1 MB without the password, or 64 MB with it.
 GUEST_BATCH_VALUES = 100_000
 BATCH_VALUES = 4_000_000
+SPARSE_BATCH_VALUES = 500_000  # with its zeros, a batch is far larger than the table
 
 Reply = tuple[dict[str, Any], Columns]  # of /consensus, and its columns: the predictions, then each class's probability
 
@@ -26,8 +28,14 @@ class InputTable:
 
     def __init__(self, X: Any, card: dict[str, Any]) -> None:
         self._card = card
-        self._columns = _columns_of(X)
-        self.count = len(self._columns[0]) if self._columns else 0
+        self._sparse = sliceable(X) if is_sparse(X) and X.shape[1] else None
+        if self._sparse is None:
+            self._columns = _columns_of(X)
+            self._width = len(self._columns)
+            self.count = len(self._columns[0]) if self._columns else 0
+        else:
+            self._columns = []  # those to add to each batch
+            self.count, self._width = X.shape
         self._names = names_of(X)
         nameless = [f"feature{i}" for i in range(len(card["columns"]))]
         if [column["name"] for column in card["columns"]] == nameless and set(self._names or []).isdisjoint(nameless):
@@ -35,28 +43,36 @@ class InputTable:
         if self._names and (ids := ids_in_index(X, card)):
             self._names.append(card["id_column"])
             self._columns.append(ids)
+            self._width += 1
 
     def ask(self, node: Any, options: dict[str, Any], with_votes: bool = False) -> Iterator[Reply]:
         """Yield the reply for each batch. Only one in JSON has the members' votes."""
         if self._names and self.count > 1:
             options = {**options, "is_table": True}
         values = BATCH_VALUES if node.password else GUEST_BATCH_VALUES
+        if self._sparse is not None:
+            values = min(values, SPARSE_BATCH_VALUES)
         if with_votes:
             values //= 8  # JSON repeats each name
-        size = max(1, min(BATCH_ROWS, values // max(1, len(self._columns))))
+        size = max(1, min(BATCH_ROWS, values // max(1, self._width)))
         if self._card.get("id_column") and self.count:  # equal parts: a short last one could hide another table's ids
             size = math.ceil(self.count / math.ceil(self.count / size))
         for start in range(0, self.count, size):
             if with_votes:
                 yield ask_rows(node, list(map(self.named, self.rows(start, start + size))), options)
             else:
-                batch = [column[start : start + size] for column in self._columns]
+                batch = self._batch(slice(start, start + size))
                 columns, reply = node._ask_columnar(batch, {"names": self._names, **options})
                 yield reply, columns
 
+    def _batch(self, rows: slice) -> Columns:
+        """Return the columns of some rows. Only here does a sparse table get its zeros."""
+        columns = [] if self._sparse is None else _columns_of(part_of(self._sparse, rows))
+        return columns + [column[rows] for column in self._columns]
+
     def rows(self, start: int = 0, stop: int | None = None) -> list[list[Any]]:
         """Return rows as lists of JSON values."""
-        return [list(map(plain, row)) for row in zip(*(column[start:stop] for column in self._columns))]
+        return [list(map(plain, row)) for row in zip(*self._batch(slice(start, stop)))]
 
     def named(self, row: list[Any]) -> Any:
         """Return a row as a request has it."""
@@ -67,7 +83,7 @@ class InputTable:
         if self._names:
             return self._names
         names = [column["name"] for column in self._card["columns"]]
-        if len(self._columns) > len(names):  # X has all columns of the training file
+        if self._width > len(names):  # X has all columns of the training file
             for position in self._card.get("left_out", []):
                 names.insert(position, f"unused column {position}")
         return names
@@ -84,6 +100,8 @@ def _columns_of(X: Any) -> list[Sequence[Any]]:
     """Return each column of a table as an array of numbers, or else as a list of plain values."""
     if is_frame(X) and X.shape[1]:
         return list(map(_typed_column, series_of(X)))
+    if hasattr(X, "toarray"):
+        X = X.toarray()
     if is_numeric(X) and getattr(X, "ndim", 1) == 2 and X.shape[1]:
         return list(map(_typed_column, X.T))
     rows = cells_of(X)

@@ -19,6 +19,7 @@ from ._overrule import checked_weights
 from ._pictures import questions_of
 from ._progress import Progress
 from ._secrets import redact
+from ._table import is_sparse, part_of, sliceable
 
 SETTINGS = ["node", "for_", "here", "timeout", "weights", "live", "quorum"]
 # An old pickle may have a program's own attribute under the name of these settings. It then has another type.
@@ -118,7 +119,7 @@ class Team:
         """Note the columns of X, as scikit-learn's tools expect it of fit, and return the right answers."""
         answers = [] if y is None else answers_of(y)[0]
         if X is not None:
-            rows = rows_of(X)
+            rows = rows_of(part_of(sliceable(X), slice(1)) if is_sparse(X) else X)
             if not rows and not answers:
                 raise ValueError("X and y have 0 rows: pass some labelled rows")
             if rows and not rows[0]:
