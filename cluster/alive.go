@@ -32,7 +32,7 @@ func (c *Cluster) checkSessions() time.Duration {
 	isHealthy := c.list.GetHealthScore() == 0
 	// A metered node probes too rarely for the health score to show an outage. So it always pings, which costs few bytes.
 	if isHealthy && c.config.Metered {
-		c.sessions.CheckDirect(2*idle, timeout)
+		c.sessions.Check(2*idle, timeout)
 		return 2 * c.config.Pace
 	}
 	if isHealthy || len(c.sessions.Peers()) == 0 {
@@ -58,7 +58,7 @@ func (c *Cluster) memberlistConfig() *memberlist.Config {
 	m.RetransmitMult = 3 // fewer retransmits make a small team slow to notice that a member is gone
 	m.PushPullInterval = 240 * c.config.Pace
 	m.UDPBufferSize = gossip.MaxPacket - 100 // sessions can carry large packets, and fewer packets mean fewer wake-ups
-	m.TCPTimeout = 5 * time.Second
+	m.TCPTimeout = exchangeTimeout
 	if c.config.Metered {
 		m.ProbeInterval, m.PushPullInterval, m.RetransmitMult = 12*c.config.Pace, 0, 1
 	}

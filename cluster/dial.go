@@ -13,10 +13,18 @@ import (
 
 func (c *Cluster) dialDirectly(id identity.ID) { c.sessions.DialDirect(c.ctx, id) }
 
+const exchangeTimeout = 5 * time.Second
+
 // exchange swaps member lists with a member (memberlist's push/pull), then schedules dialling the newly learnt nodes.
 func (c *Cluster) exchange(id identity.ID) {
-	if _, err := c.list.Join([]string{gossip.Address(id)}); err != nil {
-		c.sessions.Drop(id) // the member has a session, but does not answer
+	began := time.Now()
+	_, err := c.list.Join([]string{gossip.Address(id)})
+	switch {
+	case err != nil && time.Since(began) >= exchangeTimeout:
+		c.sessions.DropUnlessBusy(id, exchangeTimeout)
+		return
+	case err != nil:
+		c.sessions.Drop(id) // the member has a session, but refuses
 		return
 	}
 	c.mu.Lock()

@@ -135,7 +135,7 @@ func (m *Manager) start(ctx context.Context, raw net.Conn, s *session) (number u
 			raw.Close()
 		}
 	}()
-	s.conn = &watchedConn{Conn: raw, opened: time.Now()}
+	s.conn = &watchedConn{Conn: raw, opened: time.Now(), bulk: make(chan struct{}, 1)}
 	conn, err := m.secure(ctx, s.conn, s)
 	if err != nil {
 		return 0, err
@@ -277,9 +277,10 @@ func (m *Manager) multiplex(ctx context.Context, conn net.Conn, s *session) (err
 	config := yamux.DefaultConfig()
 	config.LogOutput = io.Discard
 	config.MeasureRTTInterval = time.Hour // rarely, to avoid idle traffic
-	// Only the dialling side pings. A relayed session needs no pings: it ends when either connection to the relay does.
-	config.EnableKeepAlive = s.dialled && s.via == ""
-	config.KeepAliveInterval = 50 * time.Second
+	// yamux cannot tell a slow link from a dead one, so check.go decides.
+	config.EnableKeepAlive = false
+	config.ConnectionWriteTimeout = never
+	config.WriteCoalesceDelay = 0                // expressConn needs one Write for each frame
 	config.MaxIncomingStreams = MaxSessions + 16 // enough to relay to everybody
 	config.MaxStreamWindowSize = config.InitialStreamWindowSize
 	s.answering, s.unsent = semaphore.NewWeighted(maxMemory), semaphore.NewWeighted(maxMemory)

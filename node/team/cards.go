@@ -67,7 +67,7 @@ func (t *Team) exchangeCards() {
 }
 
 func (t *Team) fetchCard(ctx context.Context, m *Member) error {
-	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	ctx, cancel := t.Cluster.WithTimeout(ctx, m.ID, 10*time.Second)
 	defer cancel()
 	ownGroups, hash := encodeGroups(t.CurrentView().Self.Card)
 	answer, err := t.Cluster.Ask(ctx, m.ID, topicCard, hash)

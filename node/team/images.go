@@ -48,7 +48,7 @@ func (m *Member) predictFiles(ctx context.Context, asked []ml.Row, minTimeout ti
 		if files == nil {
 			break
 		}
-		limited, cancel := context.WithTimeout(ctx, max(minTimeout, imageTimeout(len(files))))
+		limited, cancel := m.WithTimeout(ctx, max(minTimeout, imageTimeout(len(files))))
 		answers, err := m.queue.Predict(limited, m.Model, files)
 		cancel()
 		if err != nil {

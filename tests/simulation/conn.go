@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"slices"
 	"syscall"
 	"time"
 )
@@ -26,7 +27,10 @@ type conn struct {
 	readDeadline, writeDeadline time.Time
 }
 
-// A segment is the data of one Write. nil data means that the other end has closed.
+// segmentSize is the size of the pieces in which a Write arrives on a throttled line.
+const segmentSize = 1448
+
+// A segment is the data of one Write, or a piece of it. nil data means that the other end has closed.
 type segment struct {
 	data    []byte
 	arrives time.Time
@@ -104,13 +108,19 @@ func (c *conn) Write(p []byte) (int, error) {
 		c.host.traffic.Sent += int64(len(p))
 		c.process.capture(c, p)
 	}
-	c.send(bytes.Clone(p))
+	size := len(p)
+	if c.peer.line.rate > 0 {
+		size = segmentSize
+	}
+	for data := range slices.Chunk(bytes.Clone(p), size) {
+		c.send(data)
+	}
 	return len(p), nil
 }
 
 func (c *conn) send(data []byte) {
 	if to := c.peer; to.err == nil {
-		to.incoming = append(to.incoming, segment{data, time.Now().Add(to.line.delay)})
+		to.incoming = append(to.incoming, segment{data, to.line.arrival(len(data))})
 		to.wakeReader()
 	}
 }

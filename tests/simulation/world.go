@@ -43,6 +43,8 @@ type World struct {
 // A line is a one-way network link from one host to another. The opposite direction is a separate line.
 type line struct {
 	delay time.Duration
+	rate  int         // bytes per second; 0 means no limit
+	free  time.Time   // when the line has sent all bytes so far at that rate
 	cut   *time.Timer // set while the line is cut; times out its connections when it fires
 }
 
@@ -147,6 +149,24 @@ func (w *World) Delay(from, to *Host, delay time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.line(from, to).delay = delay
+}
+
+// Throttle limits the bandwidth from one host to another. The excess waits in a queue without a limit.
+func (w *World) Throttle(from, to *Host, bitsPerSecond int) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.line(from, to).rate = bitsPerSecond / 8
+}
+
+// arrival takes the line for some bytes, and returns when they arrive.
+func (l *line) arrival(size int) time.Time {
+	if now := time.Now(); l.free.Before(now) {
+		l.free = now
+	}
+	if l.rate > 0 {
+		l.free = l.free.Add(time.Duration(size) * time.Second / time.Duration(l.rate))
+	}
+	return l.free.Add(l.delay)
 }
 
 // Cut stops all bytes between two hosts, until Mend.

@@ -32,7 +32,7 @@ func (c *Contest) Leaderboard(ctx context.Context, to Audience) *api.Board {
 	case owner == c.team.CurrentView().Self.ID, owner == "" && to == Owner && c.scorekeeper != nil:
 		return c.markOwn(c.scorekeeper.board(to), to)
 	case owner != "":
-		ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+		ctx, cancel := c.team.Cluster.WithTimeout(ctx, owner, 10*time.Second)
 		defer cancel()
 		text, _ := c.team.Cluster.Ask(ctx, owner, topicBoard, []byte(to)) // after an error there is no text, and so no leaderboard
 		return c.markOwn(parseBoard(text), to)

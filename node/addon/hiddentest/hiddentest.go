@@ -272,7 +272,7 @@ func (c *Contest) FetchTable(ctx context.Context) error {
 	if m == nil || !c.hasNewTable(m) {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
+	ctx, cancel := c.team.Cluster.WithTimeout(ctx, m.ID, 5*time.Minute)
 	defer cancel()
 	if err := c.fetch(ctx, m); err != nil {
 		return fmt.Errorf("downloading the table of %s: %w. Try again in a moment", m.Name, err)

@@ -102,7 +102,7 @@ func (e *exchange) lacksOffers(m *team.Member) bool {
 
 // tell sends this node's offers to m.
 func (e *exchange) tell(ctx context.Context, m *team.Member) (r receipt, err error) {
-	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	ctx, cancel := e.team.Cluster.WithTimeout(ctx, m.ID, 10*time.Second)
 	defer cancel()
 	offers := e.offers()
 	question, _ := json.Marshal(offers) // cannot fail: offers have only strings and numbers

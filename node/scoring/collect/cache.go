@@ -253,7 +253,7 @@ func quota(m *team.Member, missing, answered int) int {
 // fetch returns m's predictions for the rows at the given indexes. After a failure, it has only the first ones, or none.
 func (c *Cache) fetch(ctx context.Context, v *team.View, q Query, m *team.Member, rows []ml.Row, indexes []int) []ml.Prediction {
 	if q.HeldOut != nil && m.HasOurFolds() {
-		ctx, cancel := context.WithTimeout(ctx, c.Limits.Timeout)
+		ctx, cancel := m.WithTimeout(ctx, c.Limits.Timeout)
 		defer cancel()
 		all, err := q.HeldOut(ctx, m)
 		if err != nil {
