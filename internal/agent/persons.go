@@ -145,9 +145,9 @@ func (p fromParent) tableWithoutTarget(card ml.Card, person string) *dataset.Dat
 // personCounts returns ml.Card.PersonCounts for a model that may have been trained elsewhere.
 func personCounts(card ml.Card, t *dataset.Dataset) []map[string]int {
 	counts := make([]map[string]int, len(card.Columns))
-	names := ml.Names(t.Columns)
+	find := ml.NameFinder(ml.Names(t.Columns))
 	for j, column := range card.Columns {
-		if i := ml.FindName(names, column.Name); i >= 0 {
+		if i := find(column.Name); i >= 0 {
 			counts[j] = t.Columns[i].Uses
 		}
 	}

@@ -35,9 +35,11 @@ func (t Task) Differs(other Task) bool {
 	case t.Columns[0] == "feature0" || other.Columns[0] == "feature0": // unnamed columns: compare their number
 		return len(t.Columns) != len(other.Columns)
 	}
-	return !slices.ContainsFunc(t.Columns, func(name string) bool {
-		return slices.ContainsFunc(other.Columns, func(c string) bool { return ml.ColumnKey(c) == ml.ColumnKey(name) })
-	})
+	keys := map[string]bool{}
+	for _, name := range other.Columns {
+		keys[ml.ColumnKey(name)] = true
+	}
+	return !slices.ContainsFunc(t.Columns, func(name string) bool { return keys[ml.ColumnKey(name)] })
 }
 
 // A Request is what the user asks of "caucus serve". Choose uses it to pick a node.

@@ -107,10 +107,10 @@ func (f *file) outlineFeatures(target *table.Column) (features []ml.Column, _ er
 // completeFeatures describes the features of which only the name is known.
 func (f *file) completeFeatures(known []ml.Column) []ml.Column {
 	features := slices.Clone(known)
-	names := f.names()
+	find := ml.NameFinder(f.names())
 	for j, feature := range known {
 		isDescribed := feature.Text || feature.HasRange()
-		if i := ml.FindName(names, feature.Name); i >= 0 && !isDescribed {
+		if i := find(feature.Name); i >= 0 && !isDescribed {
 			features[j] = outlineFeature(f.Columns[i])
 			features[j].Name = feature.Name
 		}

@@ -81,8 +81,9 @@ func treeRegressor(n *node) operator {
 func (m *Model) withCategoryCounts(t *dataset.Dataset) *Model {
 	counted := *m
 	counted.card.Columns = slices.Clone(m.card.Columns)
+	find := ml.NameFinder(ml.Names(t.Columns))
 	for i, c := range m.card.Columns {
-		if j := ml.FindName(ml.Names(t.Columns), c.Name); j >= 0 && c.Uses != nil && t.Columns[j].Uses != nil {
+		if j := find(c.Name); j >= 0 && c.Uses != nil && t.Columns[j].Uses != nil {
 			counted.card.Columns[i].Uses = t.Columns[j].Uses
 		}
 	}
@@ -110,8 +111,9 @@ func (m *Model) Measured(ctx context.Context, t *dataset.Dataset) (*Model, error
 	named := m.Named(ml.Card{Target: t.Target, Columns: t.Columns}).(*Model)
 	columns := slices.Clone(named.card.Columns)
 	indexes := make([]int, len(columns))
+	find := ml.NameFinder(ml.Names(t.Columns))
 	for i, c := range columns {
-		if indexes[i] = (ml.Card{Columns: t.Columns}).Find(c.Name); indexes[i] < 0 {
+		if indexes[i] = find(c.Name); indexes[i] < 0 {
 			return m, nil
 		}
 		if known := t.Columns[indexes[i]]; known.Text == c.Text && len(c.Values) == 0 {

@@ -39,7 +39,8 @@ func isRelated(common, columns, otherColumns int) bool {
 
 // SharesNames reports whether two lists of column names overlap enough to belong to versions of one table.
 func SharesNames(names, others []string) bool {
-	common := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return ml.FindName(others, name) < 0 })
+	find := ml.NameFinder(others)
+	common := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return find(name) < 0 })
 	return isRelated(len(common), len(names), len(others))
 }
 
@@ -77,11 +78,12 @@ func (c columns) cells() (old, now [][]uint32) {
 // NewMatching pairs the columns of two tables by name or, failing that, by identical cells. It pairs no rows yet.
 func NewMatching(old, now Version) *Matching {
 	m := &Matching{old: old, now: now, From: slices.Repeat([]int{-1}, now.Len), isFound: make([]bool, old.Len)}
+	findOld, findNew := ml.NameFinder(old.Names), ml.NameFinder(now.Names)
 	for j, name := range old.Names {
-		k := ml.FindName(now.Names, name)
+		k := findNew(name)
 		for other := 0; k < 0 && other < len(now.Names); other++ {
-			isFree := ml.FindName(old.Names, now.Names[other]) < 0 && !slices.Contains(m.InNew, other)
-			if isFree && old.Len >= now.Len && slices.Equal(old.Cells[j][:now.Len], now.Cells[other]) {
+			hasSameCells := old.Len >= now.Len && slices.Equal(old.Cells[j][:now.Len], now.Cells[other])
+			if hasSameCells && findOld(now.Names[other]) < 0 && !slices.Contains(m.InNew, other) {
 				k = other
 			}
 		}

@@ -81,6 +81,21 @@ func (n Names) Has(name string) bool {
 	return n.Find(name) >= 0 || n.dummies[ml.ColumnKey(name)] != nil
 }
 
+// Related returns the names of all columns that are spelled like name, or are one-hot columns made from it.
+func (n Names) Related(name string) (names []string) {
+	key := ml.ColumnKey(name)
+	for _, index := range n.alike[key] {
+		names = append(names, n.List[index])
+	}
+	for _, d := range n.dummies[key] {
+		names = append(names, n.List[d.index])
+	}
+	if other, ok := unnamedFirst[name]; ok && slices.Contains(n.List, other) {
+		names = append(names, other)
+	}
+	return names
+}
+
 // Overlaps reports whether n and other have a column in common.
 func (n Names) Overlaps(other Names) bool {
 	return slices.ContainsFunc(other.List, n.Has) || len(other.dummies) > 0 && slices.ContainsFunc(n.List, other.Has)

@@ -11,9 +11,9 @@ import (
 // DroppedFeatures returns the names of the features that drop names, in any spelling, or that are one-hot encodings of such
 // a column. Only a model that was trained elsewhere has any. kept lists the columns that are known not to be dropped.
 func DroppedFeatures(features []ml.Column, drop, kept []string) (names []string) {
-	candidates := namesIn(drop)
+	isDropped := namedBy(drop, input.NamesOf(features))
 	for _, c := range features {
-		if !slices.Contains(kept, c.Name) && slices.ContainsFunc(candidates, input.NamesOf([]ml.Column{c}).Has) {
+		if isDropped[c.Name] && !slices.Contains(kept, c.Name) {
 			names = append(names, c.Name)
 		}
 	}
@@ -26,10 +26,18 @@ func BlankFeatures(features []ml.Column, drop, kept []string) []string {
 	names := DroppedFeatures(features, drop, kept)
 	dropped := input.Rows{Names: input.NewNames(namesIn(drop))}
 	keptNames := input.NewNames(kept)
+	bySource := map[string][]string{} // sex_female is under sex
+	for _, name := range dropped.List {
+		for i := range len(name) {
+			if name[i] == '_' {
+				bySource[name[:i]] = append(bySource[name[:i]], name)
+			}
+		}
+	}
 	for _, c := range features {
 		alone := []ml.Column{c}
 		isDecoded := func(name string) bool { return dropped.IsDummyFor(name, alone, input.NewNames(ml.Names(alone))) }
-		if keptNames.Find(c.Name) < 0 && slices.ContainsFunc(dropped.List, isDecoded) {
+		if keptNames.Find(c.Name) < 0 && slices.ContainsFunc(bySource[c.Name], isDecoded) {
 			names = append(names, c.Name)
 		}
 	}
@@ -38,10 +46,19 @@ func BlankFeatures(features []ml.Column, drop, kept []string) []string {
 
 // OneHotFeatures returns those results of DroppedFeatures that drop does not name directly.
 func OneHotFeatures(dropped, drop []string) []string {
-	candidates := namesIn(drop)
-	return slices.DeleteFunc(slices.Clone(dropped), func(name string) bool {
-		return slices.ContainsFunc(candidates, input.NewNames([]string{name}).Has)
-	})
+	isNamed := namedBy(drop, input.NewNames(dropped))
+	return slices.DeleteFunc(slices.Clone(dropped), func(name string) bool { return isNamed[name] })
+}
+
+// namedBy returns the set of columns that the values of --drop may mean.
+func namedBy(drop []string, columns input.Names) map[string]bool {
+	named := map[string]bool{}
+	for _, candidate := range namesIn(drop) {
+		for _, name := range columns.Related(candidate) {
+			named[name] = true
+		}
+	}
+	return named
 }
 
 // namesIn returns the column names that the values of --drop may mean.

@@ -244,9 +244,10 @@ func (e *Evaluator) tableRows(v *team.View, inTable []int) input.Rows {
 // current column names of this node's model.
 func (e *Evaluator) asQuestions(v *team.View, columns, constant []ml.Column, n int, row func(int) ml.Row) input.Rows {
 	names := ml.Names(slices.Concat(columns, constant))
+	findInitial := ml.NameFinder(ml.Names(e.initialCard.Columns))
 	for j, name := range names {
-		if !v.Self.Names.Has(name) && len(e.initialCard.Columns) == len(v.Self.Columns) && e.initialCard.Find(name) >= 0 {
-			names[j] = v.Self.Columns[e.initialCard.Find(name)].Name
+		if !v.Self.Names.Has(name) && len(e.initialCard.Columns) == len(v.Self.Columns) && findInitial(name) >= 0 {
+			names[j] = v.Self.Columns[findInitial(name)].Name
 		}
 	}
 	var rest ml.Row

@@ -43,8 +43,9 @@ func namesOfServer(m Spec, t *dataset.Dataset) (o upstream.Options) {
 	}
 	if known := o.Columns; len(m.FeatureNames) > 0 {
 		o.Columns, o.Ordered = make([]ml.Column, len(m.FeatureNames)), true
+		find := ml.NameFinder(ml.Names(known))
 		for i, name := range m.FeatureNames {
-			if k := ml.FindName(ml.Names(known), name); k >= 0 {
+			if k := find(name); k >= 0 {
 				o.Columns[i] = known[k]
 			} else if unused, ok := t.FindUnused(name); ok {
 				o.Columns[i].Text = unused.Text

@@ -70,6 +70,7 @@ func (j *job) sheetColumns() []sheetColumn {
 	prediction := j.predictionColumn()
 	textLabels := slices.ContainsFunc(j.classes(), func(label string) bool { _, err := strconv.Atoi(label); return err != nil })
 	columns := make([]sheetColumn, len(j.header))
+	find := ml.NameFinder(ml.Names(j.card.Columns))
 	for i, name := range j.header {
 		c := &columns[i]
 		if c.answer = i >= inputs; c.answer {
@@ -79,7 +80,7 @@ func (j *job) sheetColumns() []sheetColumn {
 		if j.forms != nil {
 			c.form = j.forms[i]
 		}
-		k := j.card.Find(name)
+		k := find(name)
 		c.text = k >= 0 && j.card.Columns[k].Text || textLabels && ml.ColumnKey(name) == ml.ColumnKey(j.card.Target)
 	}
 	if j.sample == nil {

@@ -58,8 +58,8 @@ func (s *Source) shared() *textTable { return s.all.without(s.whole.Dropped...) 
 
 // unused returns the columns that are neither a feature nor the target.
 func (s *Source) unused() []string {
-	used := append(ml.Names(s.whole.Columns), s.whole.AnswerName)
-	return slices.DeleteFunc(slices.Clone(s.all.names), func(name string) bool { return ml.FindName(used, name) >= 0 })
+	findUsed := ml.NameFinder(append(ml.Names(s.whole.Columns), s.whole.AnswerName))
+	return slices.DeleteFunc(slices.Clone(s.all.names), func(name string) bool { return findUsed(name) >= 0 })
 }
 
 // hasCopies reports whether more rows are equal than chance explains.

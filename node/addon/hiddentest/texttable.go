@@ -242,8 +242,13 @@ func (s *textTable) clone() *textTable {
 // without returns a textTable that lacks the named columns. Names are matched loosely, by ml.FindName.
 func (s *textTable) without(columns ...string) *textTable {
 	out := &textTable{rows: s.rows}
+	find := ml.NameFinder(s.names)
+	isNamed := map[int]bool{}
+	for _, name := range columns {
+		isNamed[find(name)] = true
+	}
 	for j, name := range s.names {
-		if !slices.ContainsFunc(columns, func(other string) bool { return ml.FindName(s.names, other) == j }) {
+		if !isNamed[j] {
 			out.header, out.names, out.columns = append(out.header, s.header[j]), append(out.names, name), append(out.columns, s.columns[j])
 		}
 	}

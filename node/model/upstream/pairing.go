@@ -50,8 +50,9 @@ func (s *Server) byPosition(f *candidate) (list []int) {
 	}
 	names := append(ml.Names(f.columns), f.fields.names()...)
 	names = slices.Compact(slices.Sorted(slices.Values(names))) // to FindName, a repeated name is ambiguous
+	find := ml.NameFinder(names)
 	for j, c := range s.cardOf(f).Columns {
-		if ml.FindName(names, c.Name) < 0 {
+		if find(c.Name) < 0 {
 			list = append(list, j)
 		}
 	}
