@@ -58,7 +58,8 @@ type Options struct {
 }
 
 // ErrTooLarge says that a model would not fit into a file.
-var ErrTooLarge = errors.New("this model is too large to save: train it on fewer rows, or choose boost, which is always small")
+var ErrTooLarge = errors.New("this model is too large to save: the limit is 100 MB, or 10 million numbers. " +
+	"Train it on fewer rows, or choose boost, which is always small")
 
 // model is the interface that each algorithm implements.
 type model interface {

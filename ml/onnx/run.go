@@ -144,8 +144,9 @@ func (f *file) compute(cells []float64, rows int, choices map[float64][][]float6
 }
 
 var (
-	errDamaged         = errors.New("The model file is damaged or incomplete. Download or export it again")
-	errTooLarge        = errors.New("the model needs too much memory or time")
+	errDamaged  = errors.New("The model file is damaged or incomplete. Download or export it again")
+	errTooLarge = fmt.Errorf("the model needs too much memory or time: the limit is %d MB of tensors, or %d million operations",
+		8*maxWork/numberWork>>20, maxWork/1_000_000)
 	errUnknownCategory = errors.New("this row has a category that the model was not trained on")
 )
 

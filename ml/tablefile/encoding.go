@@ -32,7 +32,7 @@ func unpack(file *counter) (*bufio.Reader, error) {
 	return bufio.NewReaderSize(&limitedGzip{counter{Reader: z}, file}, 64<<10), nil
 }
 
-var errLargeGzip = errors.New("the table is too large to read from a .gz file: unpack it")
+var errLargeGzip = fmt.Errorf("the table is too large to read from a .gz file: %s. Unpack it", UnpackedRule)
 
 // limitedGzip limits the decompressed size, to guard against gzip bombs. A local file is limited only by maxRatio, and may
 // exceed MaxUnpacked, because commands read such a file chunk by chunk rather than into memory.

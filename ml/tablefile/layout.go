@@ -100,8 +100,11 @@ func (t *Reader) open(file io.Reader) error {
 	in, err := unpack(t.file)
 	for inZip := false; err == nil && begins(in, "PK"); inZip = true {
 		var packed []byte
-		if packed, err = io.ReadAll(io.LimitReader(in, maxPacked)); err != nil {
+		if packed, err = io.ReadAll(io.LimitReader(in, maxPacked+1)); err != nil {
 			return err
+		}
+		if len(packed) > maxPacked {
+			return fmt.Errorf("a zip file or workbook may have at most %d MB: unpack it, or save it as CSV", maxPacked>>20)
 		}
 		if file, err = tableInZip(packed, UnpackedLimit(t.file.read)); err != nil {
 			return err

@@ -18,6 +18,9 @@ const (
 	alwaysAllowed = 32 << 20 // this size is allowed at any ratio: a one-hot table compresses 500-fold
 )
 
+// UnpackedRule states UnpackedLimit, for messages.
+var UnpackedRule = fmt.Sprintf("the limit is %d times the packed size, and %d MB", maxRatio, MaxUnpacked>>20)
+
 // UnpackedLimit returns the maximum decompressed size for a file of the given compressed size. Pass the size of the
 // outermost file, so that nested archives cannot multiply the limit.
 func UnpackedLimit(packed int64) int64 { return min(MaxUnpacked, max(alwaysAllowed, maxRatio*packed)) }
@@ -44,7 +47,8 @@ func tableInZip(packed []byte, limit int64) (io.Reader, error) {
 	case len(names) != 1:
 		return nil, fmt.Errorf("this zip file has %d tables %.60q: unpack it, and name one file", len(names), names[:min(len(names), 5)])
 	case found.UncompressedSize64 > uint64(limit): // archive/zip enforces the declared size
-		return nil, fmt.Errorf("%.60q is too large to read from a zip file (%d MB): unpack it", found.Name, found.UncompressedSize64>>20)
+		return nil, fmt.Errorf("%.60q is too large to read from a zip file (%d MB): %s. Unpack it",
+			found.Name, found.UncompressedSize64>>20, UnpackedRule)
 	}
 	r, err := found.Open()
 	if err != nil {

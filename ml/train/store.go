@@ -17,7 +17,7 @@ import (
 const (
 	fileFormat = "caucus model"
 
-	// Limits that keep a malicious model file from exhausting memory.
+	// Limits that keep a malicious model file from exhausting memory. ErrTooLarge states them.
 	MaxFile    = 100 << 20 // bytes, unpacked
 	maxNumbers = 10_000_000
 	maxCard    = 10 << 20

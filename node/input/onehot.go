@@ -161,13 +161,16 @@ func (r Rows) IsDummyFor(name string, columns []ml.Column, names Names) bool {
 // female.
 func (r Rows) fromDummies(rows []ml.Row, index int, c *ml.Column) {
 	categories := c.Values
-	for _, name := range r.List {
-		if category, ok := strings.CutPrefix(name, c.Name+"_"); ok && c.Hidden > 0 { // c.Values is incomplete, so accept unlisted ones
-			categories = append(slices.Clip(categories), category)
+	prefix := c.Name + "_"
+	if c.Hidden > 0 { // c.Values is incomplete, so accept unlisted ones
+		for _, name := range r.List {
+			if category, ok := strings.CutPrefix(name, prefix); ok {
+				categories = append(slices.Clip(categories), category)
+			}
 		}
 	}
 	for _, category := range categories {
-		from, ok := r.indexes[c.Name+"_"+category]
+		from, ok := r.indexes[prefix+category]
 		for i := 0; ok && i < len(rows); i++ {
 			if isTrue(r.Values[i][from].String()) {
 				rows[i][index] = ml.Text(category)

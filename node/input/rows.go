@@ -121,8 +121,10 @@ func (r *Rows) ReadNamed(features []api.Features) error {
 			}
 		}
 	}
-	if len(features)*len(r.List) > min(100*given+10_000, 2*given+spareCells) { // too sparse: the table would waste memory
-		return errors.New("the rows have too many different features: split them into several requests")
+	cells := len(features) * len(r.List)
+	if limit := min(100*given+10_000, 2*given+spareCells); cells > limit { // too sparse: the table would waste memory
+		const text = "the rows have too many different features: their %d values make %d cells, and the limit is %d. Split them into several requests"
+		return fmt.Errorf(text, given, cells, limit)
 	}
 	r.fill(features)
 	return nil

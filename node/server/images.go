@@ -58,7 +58,7 @@ func (s *Server) readImageForm(c *gin.Context) (q api.Question, err error) {
 		}
 	}
 	if err != io.EOF {
-		return q, fmt.Errorf("the form cannot be read: %w", cmp.Or(err, errors.New("it has too many fields")))
+		return q, fmt.Errorf("the form cannot be read: %w", cmp.Or(err, fmt.Errorf("it has too many fields: the limit is %d", maxFormParts)))
 	}
 	if len(q.Instances) == 1 {
 		q.Features, q.Instances = &q.Instances[0], nil

@@ -74,6 +74,8 @@ type Profile struct {
 	paces      *paces   // see Member.Pace
 	personal   []int    // indexes of the features that identify persons
 
+	constants map[string]bool // ml.ColumnKey of each of Groups.Same
+
 	original *Profile // the profile before inUnitOf converted its target to this node's unit; nil if unconverted
 	factor   float64  // multiplies the model's predictions to convert them to this node's unit
 }
@@ -136,6 +138,12 @@ func NewProfile(card Card, version uint32, model ml.Model) *Profile {
 	for _, label := range card.Labels {
 		p.keys = append(p.keys, ml.LabelKey(label))
 	}
+	if card.Groups != nil {
+		p.constants = map[string]bool{}
+		for _, c := range card.Groups.Same {
+			p.constants[ml.ColumnKey(c.Name)] = true
+		}
+	}
 	return p
 }
 
@@ -193,7 +201,7 @@ var builtInKinds = train.Kinds()
 // isConstant reports whether a column has one value in all the member's rows. The model ignores such a column, but it helps
 // to tell which member's data a row resembles.
 func (p *Profile) isConstant(column string) bool {
-	return p.Groups != nil && slices.ContainsFunc(p.Groups.Same, func(c ml.Column) bool { return ml.ColumnKey(c.Name) == ml.ColumnKey(column) })
+	return len(p.constants) > 0 && p.constants[ml.ColumnKey(column)]
 }
 
 // IsArriving reports whether m has just joined, and no card of it has arrived yet.

@@ -57,8 +57,8 @@ func open(file *os.File, names []string, layout tablefile.Layout) (_ tablefile.P
 			return nil, part.named(err)
 		}
 		if !layout.Streamed && rows.unpacked > tablefile.UnpackedLimit(rows.packed) {
-			const text = "this Parquet file is too large when decompressed (%d MB): save it as CSV"
-			return nil, part.named(fmt.Errorf(text, rows.unpacked>>20))
+			const text = "this Parquet file is too large when decompressed (%d MB): %s. Save it as CSV"
+			return nil, part.named(fmt.Errorf(text, rows.unpacked>>20, tablefile.UnpackedRule))
 		}
 	}
 	rows.findColumns(layout)
@@ -110,8 +110,8 @@ func (p *parquetTable) add(part *parquetPart) error {
 }
 
 func groupTooLarge(bytes int64) error {
-	return fmt.Errorf("a row group of this Parquet file is too large when decompressed (%d MB or more): "+
-		"save it with a smaller row_group_size, or as CSV", bytes>>20)
+	return fmt.Errorf("a row group of this Parquet file is too large when decompressed (%d MB or more). "+
+		"For each, %s. Save it with a smaller row_group_size, or as CSV", bytes>>20, tablefile.UnpackedRule)
 }
 
 func (p *parquetTable) findColumns(o tablefile.Layout) {

@@ -65,7 +65,7 @@ func parseManifest(signed []byte) (*manifest, error) {
 		return nil, err
 	}
 	if len(text) > maxManifest || bytes.Count(text, []byte(",")) > maxValues || bytes.Count(text, []byte("{")) > maxObjects {
-		return nil, errors.New("its model card is too large")
+		return nil, fmt.Errorf("its model card is too large: the limit is %d MB, %d values and %d objects", maxManifest>>20, maxValues, maxObjects)
 	}
 	m := &manifest{owner: owner, signed: signed}
 	if err := cmp.Or(json.Unmarshal(text, m), m.Card.Check()); err != nil {

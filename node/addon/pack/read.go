@@ -166,7 +166,7 @@ func checkMeans(facts team.Facts) error {
 		}
 	}
 	if groups*len(features) > maxMeans {
-		return fmt.Errorf("it has too many centroids: %d, with %d values each", groups, len(features))
+		return fmt.Errorf("it has too many centroids: %d, with %d values each. The limit is %d values in all", groups, len(features), maxMeans)
 	}
 	return nil
 }

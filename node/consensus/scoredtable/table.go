@@ -4,7 +4,6 @@ package scoredtable
 import (
 	"context"
 	"encoding/csv"
-	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -68,7 +67,7 @@ func Predict(
 		results := r.CountAll()
 		for row, t := range results {
 			if w.write(r, row, t, part.Cells[row]); text.Len() > maxBytes {
-				return nil, errors.New("the response is too large: send fewer rows per request")
+				return nil, fmt.Errorf("the response is larger than %d MB: send fewer rows per request", maxBytes>>20)
 			}
 		}
 		out.Votes, out.Missing = reply.BatchVotes(r, out.Votes, results), r.Offline()

@@ -105,6 +105,8 @@ func lackNotes(view *team.View, asked input.Rows, lacks []lack) (notes note.List
 
 // typoOf returns a column that no model receives and that resembles one of some features, or "".
 func typoOf(view *team.View, asked input.Rows, features []string) string {
+	const maxCompared = 20 // each is compared with every unused column
+	features = features[:min(len(features), maxCompared)]
 	for _, name := range asked.List {
 		if !view.HasColumn(name) && phrase.Similar(name, features) != "" {
 			return name

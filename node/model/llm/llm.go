@@ -162,7 +162,7 @@ func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, er
 	err := contract.InBatches(ctx, answers, 1, func(i, _ int) error {
 		question := m.encode(rows[i])
 		if len(question) > maxRowBytes {
-			answers[i].Abstain = fmt.Sprintf("the row is too long for a language model: %d bytes", len(question))
+			answers[i].Abstain = fmt.Sprintf("the row is too long for a language model: %d bytes, and the limit is %d", len(question), maxRowBytes)
 			return nil
 		}
 		text, err := m.ask(ctx, question)
