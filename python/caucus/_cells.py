@@ -55,7 +55,7 @@ def cells_of(X: Any) -> list[Sequence[Any]]:
     if is_frame(X):
         return as_list(X) or [[]] * len(X)
     if hasattr(X, "toarray"):  # SciPy's sparse tables
-        return _sparse_rows(X)
+        return _sparse_rows(X, lambda cell: cell)
     if library_of(X):  # a single column
         return [[cell] for cell in as_list(X)]
     if getattr(getattr(X, "dtype", None), "kind", "") in ("m", "M"):  # tolist would make numbers of numpy's dates
@@ -63,19 +63,21 @@ def cells_of(X: Any) -> list[Sequence[Any]]:
     return [row if isinstance(row, (list, tuple)) else [row] for row in as_list(X)]
 
 
-def _sparse_rows(X: Any) -> list[Sequence[Any]]:
-    """Return what toarray().tolist() does, but with one object for all zeros, which takes a fifth of the memory."""
+def _sparse_rows(X: Any, convert: Callable[[Any], Any]) -> list[Any]:
+    """Return the converted cells of a sparse table by row. All zeros are one object, which is converted once."""
     X = X.tocoo(copy=True)
     X.sum_duplicates()
-    zero = X.dtype.type(0).item()
+    zero = convert(X.dtype.type(0).item())
     rows = [[zero] * X.shape[1] for _ in range(X.shape[0])]
     for row, column, value in zip(X.row.tolist(), X.col.tolist(), X.data.tolist()):
-        rows[row][column] = value
-    return list(rows)
+        rows[row][column] = convert(value)
+    return rows
 
 
 def rows_of(X: Any, infinite: Callable[[float], None] = lambda x: None) -> list[Any]:
     """Return the rows of a table as lists of numbers, texts, True, False and None, which is unknown."""
+    if hasattr(X, "toarray") and not is_frame(X):
+        return _sparse_rows(X, lambda cell: plain(cell, infinite))
     return [[plain(cell, infinite) for cell in row] for row in cells_of(X)]
 
 
