@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -118,12 +119,16 @@ func dial(ctx context.Context, m *machine.Machine, url string, isTyped bool) (ne
 	if err == nil {
 		return newSocket(ws), nil
 	}
+	portal := reach.PortalError(m, url, resp, err)
 	if resp == nil {
-		return nil, fmt.Errorf("no node responds at %s: %s", url, reach.NetworkProblem(err))
+		return nil, cmp.Or(portal, fmt.Errorf("no node responds at %s: %s", url, reach.NetworkProblem(err)))
 	}
 	body, _ := io.ReadAll(resp.Body) // the websocket package limits this body to 1 KB
 	if problem := reach.TunnelProblem(resp.Header, body); problem != "" {
 		return nil, fmt.Errorf("no node responds at %s: %s", url, problem)
+	}
+	if portal != nil {
+		return nil, portal
 	}
 	if resp.StatusCode >= http.StatusBadGateway {
 		return nil, fmt.Errorf("no node responds at %s: its tunnel or proxy does not reach it (HTTP status %d)", url, resp.StatusCode)

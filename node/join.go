@@ -13,6 +13,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/reach"
 	"caucus/cluster/session"
 	"caucus/internal/advice"
 	"caucus/node/team"
@@ -108,7 +109,7 @@ func advise(f cluster.Finder, link identity.Link, err error) error {
 		return joinError{"this join link is no longer valid. " + askForLink, err}
 	case errors.Is(err, session.ErrFull):
 		return errFull
-	case errors.Is(err, session.ErrRefused), errors.Is(err, session.ErrOlder): // the network works
+	case errors.Is(err, session.ErrRefused), errors.Is(err, session.ErrOlder), errors.Is(err, reach.ErrPortal): // no firewall is to blame
 		return fmt.Errorf("%w.%s", err, KeepsTrying)
 	}
 	if incompatible, ok := errors.AsType[session.VersionError](err); ok {

@@ -224,6 +224,8 @@ func testOnlyPublicRoutesWorkWithoutPassword(t *simulation.T) {
 		{"GET", "/card", 200},
 		{"GET", "/healthz", 200},
 		{"GET", "/readyz", 200},
+		{"HEAD", "/healthz", 200},
+		{"HEAD", "/readyz", 200},
 		{"GET", "/openapi.json", 200},
 		{"GET", "/docs", 200},
 		{"GET", "/v2", 200},

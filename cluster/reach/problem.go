@@ -31,7 +31,13 @@ func TunnelProblem(header http.Header, body []byte) string {
 	switch code {
 	case "":
 		return ""
-	case "err_ngrok_725", "err_ngrok_727": // the limits on bytes and on requests
+	case "err_ngrok_107":
+		return "ngrok's token is not valid. Copy yours from https://dashboard.ngrok.com, and run: ngrok config add-authtoken TOKEN"
+	case "err_ngrok_120", "err_ngrok_121": // without and with an account
+		return "this version of ngrok is too old. Run: ngrok update"
+	case "err_ngrok_334":
+		return "another ngrok agent already uses this account's domain. Stop that one, or start with --tunnel srv.us"
+	case "err_ngrok_725", "err_ngrok_726", "err_ngrok_727", "err_ngrok_728", "err_ngrok_731": // on bytes, requests and connections
 		return "the ngrok account has reached its monthly limit; its owner can use another tunnel, and send the new join link"
 	case "err_ngrok_3200":
 		return "the ngrok tunnel is offline; its owner must start ngrok again, and may get a new URL"

@@ -85,6 +85,12 @@ func TestTunnelProblem(t *testing.T) {
 	for _, c := range []struct{ header, body, want string }{
 		{"ERR_NGROK_3200", "", "offline"},
 		{"", "<html>... ERR_NGROK_8012 ...", "program behind it is not running"},
+		{"", `{"lvl":"crit","err":"authentication failed\r\n\r\nERR_NGROK_107\r\n"}`, "token is not valid"},
+		{"", "ERROR:  ERR_NGROK_121", "ngrok update"},
+		{"", "ERROR:  ERR_NGROK_334", "another ngrok agent"},
+		{"ERR_NGROK_726", "", "monthly limit"},
+		{"ERR_NGROK_728", "", "monthly limit"},
+		{"ERR_NGROK_731", "", "monthly limit"},
 		{"ERR_NGROK_702", "", "https://ngrok.com/docs/errors/err_ngrok_702"},
 		{"", `<a href="/docs/errors/err_ngrok_3200">`, "offline"},
 		{"", `{"prediction":0}`, ""},

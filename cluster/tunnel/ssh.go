@@ -93,14 +93,20 @@ func (s server) runAssignedURL(client *ssh.Client, t *Tunnel) error {
 		s.host, advisedPort)}
 	late := time.AfterFunc(t.config.Timeout, func() { client.Close() })
 	defer late.Stop()
+	// Send both requests at once: srv.us ends a session that has no forward after 1 s, which a round trip may take.
+	isForwarded := make(chan bool, 1)
+	go func() {
+		ok, _ := forward(client, "localhost", 80)
+		isForwarded <- ok
+	}()
 	shell, requests, err := client.OpenChannel("session", nil)
 	if err != nil {
 		return noAddress
 	}
 	go ssh.DiscardRequests(requests)
 	go io.Copy(io.Discard, shell.Stderr())
-	shell.SendRequest("shell", false, nil) // if this request fails, so does forward below
-	if ok, _ := forward(client, "localhost", 80); !ok {
+	shell.SendRequest("shell", false, nil) // if this request fails, no address is printed
+	if !<-isForwarded {
 		return noAddress
 	}
 	address := ""

@@ -45,6 +45,12 @@ func (p *person) startInBackground(args ...string) (probes string, started <-cha
 		p.check(err)
 		reply.Body.Close()
 		probes += fmt.Sprint(" ", reply.StatusCode)
+		head, err := p.Browser.Client().Head("http://localhost:5001" + path)
+		p.check(err)
+		head.Body.Close()
+		if head.StatusCode != reply.StatusCode {
+			probes += fmt.Sprint(", but for HEAD ", head.StatusCode)
+		}
 	}
 	return probes, done
 }

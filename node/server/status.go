@@ -37,7 +37,7 @@ func AnswerProbe(w http.ResponseWriter, r *http.Request) bool {
 	status := http.StatusOK
 	var body any = api.Health{Status: "ok"}
 	switch {
-	case r.Method != http.MethodGet:
+	case r.Method != http.MethodGet && r.Method != http.MethodHead:
 		return false
 	case r.URL.Path == "/readyz":
 		status = http.StatusServiceUnavailable

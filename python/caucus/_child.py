@@ -5,6 +5,7 @@ import functools
 import itertools
 import json
 import os
+import selectors
 import shutil
 import subprocess
 import sysconfig
@@ -53,7 +54,12 @@ class Child:
         rest = memoryview(json.dumps(line).encode() + b"\n")
         with self.writing, contextlib.suppress(OSError, ValueError):  # the node has ended
             while rest:
-                rest = rest[os.write(self.process.stdin.fileno(), rest) :]
+                try:
+                    rest = rest[os.write(self.process.stdin.fileno(), rest) :]
+                except BlockingIOError:  # gevent makes the pipe non-blocking
+                    with selectors.DefaultSelector() as selector:
+                        selector.register(self.process.stdin, selectors.EVENT_WRITE)
+                        selector.select()
 
     def close(self) -> None:
         with self.writing, contextlib.suppress(OSError):  # it may have ended

@@ -78,20 +78,21 @@ func (s *Server) serve(ctx context.Context, raw net.Conn, config *ssh.ServerConf
 	if err != nil {
 		return
 	}
-	first, ok := <-channels
-	if !ok {
-		return
-	}
-	shell, shellRequests, err := first.Accept()
-	if err != nil {
-		return
-	}
-	go ssh.DiscardRequests(shellRequests)
 	for request := range requests {
 		request.Reply(true, nil)
 		if request.Type != "tcpip-forward" {
 			continue
 		}
+		// Confirm the session only now. On a slow link, srv.us has ended it before a client that waits for this can ask.
+		first, ok := <-channels
+		if !ok {
+			return
+		}
+		shell, shellRequests, err := first.Accept()
+		if err != nil {
+			return
+		}
+		go ssh.DiscardRequests(shellRequests)
 		listener, err := s.listenFor(conn.Permissions.Extensions["key"])
 		if err != nil {
 			return

@@ -1,6 +1,7 @@
 package hiddentest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -68,10 +69,14 @@ func get(ctx context.Context, m *machine.Machine, link identity.Link, query stri
 	}
 	request.Header = http.Header{proofHeader: {proofOf(*link.Token)}, "Ngrok-Skip-Browser-Warning": {"1"}}
 	reply, err := newClient(m, link).Do(request)
+	portal := reach.PortalError(m, link.URL, reply, err)
 	if err != nil {
-		return nil, fmt.Errorf("no node responds at %s: %s", link.URL, reach.NetworkProblem(err))
+		return nil, cmp.Or(portal, fmt.Errorf("no node responds at %s: %s", link.URL, reach.NetworkProblem(err)))
 	}
 	defer reply.Body.Close()
+	if portal != nil && reach.TunnelProblem(reply.Header, nil) == "" {
+		return nil, portal
+	}
 	if reply.StatusCode == http.StatusOK {
 		return unseal(reply.Body, *link.Token)
 	}
