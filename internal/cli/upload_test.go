@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"caucus/node/api"
 )
@@ -17,9 +18,9 @@ import (
 // paddedFlowers returns 100 labelled rows of 70 MB in all.
 func paddedFlowers() string {
 	var text strings.Builder
-	text.WriteString("petal_length,remark,species\n")
+	text.WriteString("sepal_length,sepal_width,petal_length,petal_width,remark,species\n")
 	for i := range 100 {
-		fmt.Fprintf(&text, "1.%03d,%s,setosa\n", 300+i, strings.Repeat("x", 700<<10))
+		fmt.Fprintf(&text, "5.01,3.41,1.%03d,0.21,%s,setosa\n", 300+i, strings.Repeat("x", 700<<10))
 	}
 	return text.String()
 }
@@ -37,7 +38,7 @@ func TestLargeTableIsOneUploadFromAnyMachine(t *testing.T) {
 	l.want(200, `"used":1,`, "POST /labels/undo", "")
 }
 
-func TestOversizedUploadIsRefusedBeforeItsBody(t *testing.T) {
+func TestOversizedUploadIsRefusedAtItsStart(t *testing.T) {
 	t.Parallel()
 	l := newLaptop(t).start("caucus", "serve")
 	for _, route := range []string{"/evaluate/a.csv", "/labels/table/a.csv"} {
@@ -47,6 +48,8 @@ func TestOversizedUploadIsRefusedBeforeItsBody(t *testing.T) {
 			defer connection.Close()
 			const head = "POST %s HTTP/1.1\r\nHost: ana.test\r\nAuthorization: Bearer %s\r\nContent-Length: %d\r\n\r\n"
 			fmt.Fprintf(connection, head, route, password, api.MaxTest+1)
+			go connection.Write(make([]byte, 1<<20)) // net/http reads a little before it replies
+			l.check(connection.SetDeadline(time.Now().Add(time.Minute)))
 			reply, err := http.ReadResponse(bufio.NewReader(connection), nil)
 			l.check(err)
 			if text, _ := io.ReadAll(reply.Body); !strings.Contains(string(text), want) {

@@ -161,7 +161,8 @@ func TestNginx(t *testing.T) {
 			if _, err := knn.Predict(t.Context(), large); strings.Contains(fmt.Sprint(err), "413") {
 				t.Errorf("a request of 2 MB: %v", err)
 			}
-			rows := api.TestTable{CSV: "petal_length,remark,species\n" + strings.Repeat("1.41,"+strings.Repeat("x", 700<<10)+",setosa\n", 100)}
+			row := "5.01,3.41,1.41,0.21," + strings.Repeat("x", 700<<10) + ",setosa\n"
+			rows := api.TestTable{CSV: "sepal_length,sepal_width,petal_length,petal_width,remark,species\n" + strings.Repeat(row, 100)}
 			if e, err := knn.Evaluate(t.Context(), rows); err != nil || e.Rows != 100 {
 				t.Errorf("a test set of 70 MB: %d rows, %v", e.Rows, err)
 			}

@@ -55,8 +55,8 @@ func Start(srv *server.Server, evaluator *scoring.Evaluator, board Leaderboard, 
 		"Scores of each member and of the ensemble, on this node's table and labelled rows.")
 	s.Route("POST /evaluate", server.Owner, s.evaluate).Doc(server.TagScores, api.TestTable{}, api.Evaluation{},
 		"Scores on a labelled CSV file. Its features are sent to the members.")
-	s.Route("POST /evaluate/:name", server.Owner, s.evaluateUpload).Upload(server.MaxUpload).RemoteUpload(api.MaxTest).
-		Query(uploadQuery{}).Doc(server.TagScores, server.AnyFile, api.Evaluation{}, "Scores on an uploaded file or folder of images.")
+	s.Route("POST /evaluate/:name", server.Owner, s.evaluateUpload).Upload(server.MaxUpload).RemoteUpload(api.MaxTest).Query(uploadQuery{}).Doc(server.TagScores, server.AnyFile, api.Evaluation{},
+		"Scores on an uploaded file or folder of images.")
 	s.Route("GET /report", server.Owner, s.report).Doc(server.TagScores, nil, server.File{"text/html"},
 		"The leaderboard as a printable HTML report: that of the hidden test, if there is one.")
 	s.Route("GET /report.csv", server.Owner, s.report).Doc(server.TagScores, nil, server.File{"text/csv"},

@@ -38,8 +38,8 @@ func (s routes) add() {
 		"Add labelled rows, on which the node fits its voting weights. Only a label for the same round replaces an earlier one.")
 	s.Route("POST /labels/table", server.Owner, s.addLabelTable).Doc(server.TagScores, api.TestTable{}, api.Labels{},
 		"Add labelled rows from a CSV file with a target column.")
-	s.Route("POST /labels/table/:name", server.Owner, s.addUpload).Upload(server.MaxUpload).RemoteUpload(api.MaxTest).
-		Query(uploadQuery{}).Doc(server.TagScores, server.AnyFile, api.Labels{}, "Add labelled rows from an uploaded file or folder of images.")
+	s.Route("POST /labels/table/:name", server.Owner, s.addUpload).Upload(server.MaxUpload).RemoteUpload(api.MaxTest).Query(uploadQuery{}).Doc(server.TagScores, server.AnyFile, api.Labels{},
+		"Add labelled rows from an uploaded file or folder of images.")
 	s.Route("POST /labels/undo", server.Owner, s.changeLabels(s.store.Undo)).Doc(server.TagScores, nil, api.Labels{},
 		"Undo the last addition of labelled rows.")
 	s.Route("POST /labels/clear", server.Owner, s.changeLabels(s.store.Clear)).Doc(server.TagScores, nil, api.Labels{},
