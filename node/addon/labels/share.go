@@ -188,16 +188,19 @@ func (s *Store) usedColumns(rows []Packed) []string {
 			all[name] = true
 		}
 	}
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(name string) bool {
+	var foreign []ml.Column // these may be one-hot encodings of a dropped column
+	for name := range all {
 		isUsed := slices.ContainsFunc(s.models, func(features input.Names) bool { return features.Has(name) })
-		return !isUsed || s.encodesDropped(name) || s.config.Persons.Has(name)
-	})
-}
-
-// encodesDropped reports whether a column may be a one-hot encoding of a dropped one. The caller must hold s.mu.
-func (s *Store) encodesDropped(name string) bool {
-	isKept := s.models[0].Find(name) >= 0
-	return !isKept && privacy.DroppedFeatures([]ml.Column{{Name: name}}, s.config.Drop, nil) != nil
+		if !isUsed || s.config.Persons.Has(name) {
+			delete(all, name)
+		} else if s.models[0].Find(name) < 0 {
+			foreign = append(foreign, ml.Column{Name: name})
+		}
+	}
+	for _, name := range privacy.DroppedFeatures(foreign, s.config.Drop, nil) {
+		delete(all, name)
+	}
+	return slices.Sorted(maps.Keys(all))
 }
 
 // takeShared recomputes s.shared. The caller must hold s.mu.
