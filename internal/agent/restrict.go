@@ -11,6 +11,7 @@ import (
 	"caucus/internal/phrase"
 	"caucus/internal/settings"
 	"caucus/ml"
+	"caucus/node/input"
 	"caucus/node/privacy"
 )
 
@@ -90,7 +91,9 @@ func absentFeatures(card ml.Card, s settings.Settings) []string {
 	for _, feature := range privacy.DroppedFeatures(card.Columns, s.Drop, nil) {
 		known = append(known, strings.Split(feature, ",")...) // the flag splits a name at its commas
 	}
+	findKnown := ml.NameFinder(known)
+	features := input.NamesOf(card.Columns)
 	return slices.DeleteFunc(slices.Clone(s.Drop), func(name string) bool {
-		return ml.FindName(known, name) >= 0 || privacy.DroppedFeatures(card.Columns, []string{name}, nil) != nil
+		return findKnown(name) >= 0 || len(privacy.NamedBy([]string{name}, features)) > 0
 	})
 }

@@ -11,7 +11,7 @@ import (
 // DroppedFeatures returns the names of the features that drop names, in any spelling, or that are one-hot encodings of such
 // a column. Only a model that was trained elsewhere has any. kept lists the columns that are known not to be dropped.
 func DroppedFeatures(features []ml.Column, drop, kept []string) (names []string) {
-	isDropped := namedBy(drop, input.NamesOf(features))
+	isDropped := NamedBy(drop, input.NamesOf(features))
 	for _, c := range features {
 		if isDropped[c.Name] && !slices.Contains(kept, c.Name) {
 			names = append(names, c.Name)
@@ -46,12 +46,12 @@ func BlankFeatures(features []ml.Column, drop, kept []string) []string {
 
 // OneHotFeatures returns those results of DroppedFeatures that drop does not name directly.
 func OneHotFeatures(dropped, drop []string) []string {
-	isNamed := namedBy(drop, input.NewNames(dropped))
+	isNamed := NamedBy(drop, input.NewNames(dropped))
 	return slices.DeleteFunc(slices.Clone(dropped), func(name string) bool { return isNamed[name] })
 }
 
-// namedBy returns the set of columns that the values of --drop may mean.
-func namedBy(drop []string, columns input.Names) map[string]bool {
+// NamedBy returns the set of columns that the values of --drop may mean.
+func NamedBy(drop []string, columns input.Names) map[string]bool {
 	named := map[string]bool{}
 	for _, candidate := range namesIn(drop) {
 		for _, name := range columns.Related(candidate) {
