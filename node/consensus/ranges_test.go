@@ -19,7 +19,7 @@ func (m checking) Card() ml.Card {
 }
 
 func (m checking) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error) {
-	return []ml.Prediction{{Label: 1, Probabilities: []float64{0.03, 0.97}, Abstain: m.Card().Columns[0].Check(rows[0][0])}}, nil
+	return []ml.Prediction{{Label: 1, Probabilities: []float64{0.03, 0.97}, Abstain: (&ml.Checker{Column: &m.Card().Columns[0]}).Check(rows[0][0])}}, nil
 }
 
 func TestUnknownRangeDoesNotSuppressOutOfRangeWarning(t *testing.T) {
