@@ -282,6 +282,10 @@ func TestUploadsAreAtomicAndRejectPathTraversal(t *testing.T) {
 	l.want(200, `"test":"PETS-2"`, "PATCH /settings", `{"test":"PETS-2"}`)
 	l.want(200, `\npets`, "POST /table/pets", pets, header...)
 	l.want(200, `"rows":24`, "POST /evaluate/pets", pets, header...)
+	l.want(200, `"node"`, "POST /labels/table/pets", pets, header...)
+	if stored, err := os.ReadFile(filepath.Join(l.home, "nodes", "node", "labels.jsonl")); err != nil || bytes.Contains(stored, []byte(".unfinished")) {
+		t.Errorf("labelled images link to the deleted upload, or are missing: %v", err)
+	}
 	l.want(403, "only from this node's machine", "POST /table/pets", pets, append(header, "Via", "1.1 a")...)
 }
 

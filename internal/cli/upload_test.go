@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -72,5 +73,20 @@ func TestLongSortedTableIsLabelledBySample(t *testing.T) {
 	l.check(err)
 	if last := strings.Count(string(stored), "virginica"); last < 3600 || last > 4400 {
 		t.Errorf("%d of 20,000 rows are from the last fifth of the table", last)
+	}
+}
+
+func TestOversizedFileIsRefusedUnread(t *testing.T) {
+	t.Parallel()
+	l := newLaptop(t).start("caucus", "serve")
+	path := filepath.Join(l.home, "large.csv")
+	l.check(os.WriteFile(path, nil, 0o600))
+	l.check(os.Truncate(path, api.MaxTest+1))
+	for _, name := range []string{"evaluate", "label"} {
+		command := exec.Command("caucus", name, path)
+		command.Env = l.env
+		if printed, err := command.CombinedOutput(); err == nil || !strings.Contains(string(printed), "the limit of 512 MB") {
+			t.Errorf("%s: %v\n%s", name, err, printed)
+		}
 	}
 }

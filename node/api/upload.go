@@ -17,7 +17,7 @@ const MaxTest = 512 << 20
 
 // TestTooLarge returns the refusal of labelled rows that exceed a limit in bytes.
 func TestTooLarge(limit int) error {
-	const text = "the labelled rows exceed the limit of %d MB, as CSV or images: use a random sample"
+	const text = "the labelled rows exceed the limit of %d MB: use a random sample"
 	return NewProblem(http.StatusRequestEntityTooLarge, fmt.Sprintf(text, limit>>20))
 }
 

@@ -63,8 +63,10 @@ func (s *Server) limit(c *gin.Context) {
 	_ = connection.SetReadDeadline(time.Now().Add(timeout))
 	_ = connection.SetWriteDeadline(time.Now().Add(replyTimeout))
 	defer connection.SetWriteDeadline(time.Time{})
-	c.Request.Body = http.MaxBytesReader(c.Writer, c.Request.Body, maxBytes)
+	body := c.Request.Body
+	c.Request.Body = http.MaxBytesReader(c.Writer, body, maxBytes)
 	c.Next()
+	c.Request.Body = body // only if its own body is unread does net/http wait before it closes, so that a refusal arrives
 }
 
 // guestCost returns how many bytes of Server.guestBytes a request takes.

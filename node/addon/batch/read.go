@@ -18,7 +18,7 @@ import (
 type Test struct {
 	Path, Column, Sheet string
 	Persisted           bool // the node will store the test, so its images may reach members who join later
-	MaxBytes            int  // of a table as CSV; by default api.MaxTest
+	MaxBytes            int  // of a table, as a file and as CSV; by default api.MaxTest
 }
 
 // Read loads the test set as images or as CSV, whichever the model card calls for. It also returns notes for the user.
@@ -34,11 +34,16 @@ func (t Test) Read(ctx context.Context, c *api.Client, card api.Card) (test api.
 		return test, nil, err
 	}
 	defer file.Close()
+	if info, err := file.Stat(); err == nil && info.Size() > int64(t.limit()) {
+		return test, nil, fmt.Errorf("%s: %w", t.Path, api.TestTooLarge(t.limit()))
+	}
 	if test, notes, err = t.readTable(file, card); err != nil {
 		return test, nil, fmt.Errorf("%s: %w", t.Path, err)
 	}
 	return test, notes, nil
 }
+
+func (t Test) limit() int { return cmp.Or(t.MaxBytes, api.MaxTest) }
 
 // readTable converts a table to CSV. It takes Parquet only from an *os.File.
 func (t Test) readTable(file io.Reader, card api.Card) (test api.TestTable, notes []string, err error) {
@@ -47,10 +52,9 @@ func (t Test) readTable(file io.Reader, card api.Card) (test api.TestTable, note
 	if err != nil {
 		return test, nil, err
 	}
-	limit := cmp.Or(t.MaxBytes, api.MaxTest)
-	text, _, err := rows.Part(math.MaxInt, limit)
-	if len(text) >= limit {
-		return test, nil, api.TestTooLarge(limit)
+	text, _, err := rows.Part(math.MaxInt, t.limit())
+	if len(text) >= t.limit() {
+		return test, nil, api.TestTooLarge(t.limit())
 	}
 	return api.TestTable{CSV: text, Label: t.Column}, rows.Notes(), err
 }
