@@ -31,7 +31,7 @@ func (m *boost) fit(ctx context.Context, d Data, o Options) error {
 	if d.Numbers != nil {
 		m.Start = []float64{0}
 	}
-	g := newBoostGrower(m.Bins.columns(d.X), o.Params)
+	g := newBoostGrower(m.Bins, d.X, o.Params)
 	scores := slices.Repeat(m.Start, len(d.X)) // raw scores of all rows, row-major
 	p := make([]float64, 0, len(d.Y)*d.Labels) // predicted probabilities, row-major
 	// For each row, the negative gradient of the loss (positive if the row's score is too low), and the hessian (the second
@@ -100,7 +100,9 @@ type boostGrower struct {
 	minHessian float64    // minimum hessian sum per leaf
 	unit       fixedPoint // fixed-point scale of the gradients and hessians in rows
 	rows       []boostRow
-	right      []boostRow    // scratch buffer of partition, for the rows that go right
+	right      []boostRow // scratch buffer of partition, for the rows that go right
+	filled     [][]sums   // scratch buffers of bestCut, with an entry for each of a column's bins
+	sparse     sparseColumns
 	histograms [][]histogram // for each leaf and column, the sums of each bin
 }
 
@@ -113,12 +115,17 @@ type boostLeaf struct {
 	best      candidate
 }
 
-func newBoostGrower(bins [][]uint8, params map[string]float64) *boostGrower {
+func newBoostGrower(b bins, x [][]float64, params map[string]float64) *boostGrower {
+	bins := b.columns(x)
 	leaves := min(int(params["max_leaf_nodes"]), max(4, 60_000/len(bins))) // fewer leaves let wide tables fit into memory
 	g := &boostGrower{bins: bins, rate: params["learning_rate"], leaves: leaves, rows: make([]boostRow, len(bins[0]))}
+	g.sparse = newSparseColumns(bins)
 	g.right = make([]boostRow, len(g.rows))
 	g.minHessian = min(minLeafHessian, float64(len(g.rows))/40)
 	g.histograms = grid[histogram](leaves, len(bins))
+	for _, cuts := range b.Cuts {
+		g.filled = append(g.filled, make([]sums, len(cuts)+1))
+	}
 	return g
 }
 
@@ -199,17 +206,20 @@ func (g *boostGrower) total(rows []boostRow) sums {
 // of large by subtraction. So on entry, large.histogram must be the parent's. large is nil for the root.
 func (g *boostGrower) prepare(small, large *boostLeaf) {
 	choices := make([][2]candidate, len(g.bins))
+	g.sparse.load(small.rows)
 	each(len(g.bins), len(small.rows), func(j int) {
 		h := &small.histogram[j]
-		h.fill(g.bins[j], small.rows)
+		h.reset(len(g.filled[j]))
+		if !g.sparse.fill(h, j, g.bins[j]) {
+			h.fill(g.bins[j], small.rows)
+		}
 		choices[j][0] = g.bestCut(j, small)
 		if large != nil {
-			for b, s := range h {
-				large.histogram[j][b] -= s
-			}
+			large.histogram[j].subtract(h, len(g.filled[j]))
 			choices[j][1] = g.bestCut(j, large)
 		}
 	})
+	g.sparse.unload()
 	for _, c := range choices {
 		if c[0].gain > small.best.gain {
 			small.best = c[0]
@@ -225,11 +235,21 @@ func (g *boostGrower) bestCut(column int, l *boostLeaf) candidate {
 	if l.sums.hessian < 2*g.minHessian {
 		return candidate{}
 	}
-	var h [256]sums
-	for b, p := range &l.histogram[column] {
-		h[b] = g.unit.unpack(p)
+	h := &l.histogram[column]
+	filled := g.filled[column]      // most bins are empty in a small leaf
+	var names [missing]uint8        // bin number of each entry of filled
+	filled[0] = g.unit.unpack(h[0]) // even if it is empty, so that a split can isolate missing values
+	n := 1
+	for b := 1; b < len(filled); b++ {
+		filled[n] = g.unit.unpack(h[b])
+		names[n] = uint8(b)
+		if h[b] != 0 {
+			n++
+		}
 	}
-	return bestCut(int32(column), h[:missing], h[missing], l.sums, ridge, g.minHessian)
+	c := bestCut(int32(column), filled[:n], g.unit.unpack(h[missing]), l.sums, ridge, g.minHessian)
+	c.cut = c.cut&missingLeft + int32(names[uint8(c.cut)])
+	return c
 }
 
 // bestCut returns the best split of a column, trying missing values on both sides. h has the sums of each bin, unknown those

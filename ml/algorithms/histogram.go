@@ -48,16 +48,29 @@ func (u fixedPoint) unpack(p packedSums) sums {
 	return sums{float64(p>>32) * u.gradient, float64(int32(p)) * u.hessian}
 }
 
-// histogram has the sums of the rows in each bin of a column.
+// histogram has the sums of the rows in each bin of a column. Its methods touch only the used bins, which come first,
+// and that of missing values.
 type histogram [256]packedSums
+
+func (h *histogram) reset(used int) {
+	clear(h[:used])
+	h[missing] = 0
+}
 
 // fill adds up the rows of a leaf, bin by bin. Boosting spends most of its time here. It must not be inlined: inside its
 // caller, the loop would have too few CPU registers.
 //
 //go:noinline
 func (h *histogram) fill(bins []uint8, rows []boostRow) {
-	*h = histogram{}
 	for _, r := range rows {
 		h[bins[r.row]] += r.sums
 	}
+}
+
+// subtract takes away the rows of part.
+func (h *histogram) subtract(part *histogram, used int) {
+	for b, s := range part[:used] {
+		h[b] -= s
+	}
+	h[missing] -= part[missing]
 }
