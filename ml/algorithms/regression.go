@@ -19,6 +19,8 @@ import (
 type regression struct {
 	data      Data
 	rows      [][]input
+	common    []input   // the inputs that most rows share
+	sparse    [][]input // rows minus common
 	width     int
 	isSegment []bool    // whether each input is a spline segment
 	priors    []float64 // prior variance of each input's weight
@@ -36,6 +38,8 @@ func newRegression(d Data, in inputs) *regression {
 		row = in.transform(row[:0], x)
 		r.rows = append(r.rows, slices.Clone(row))
 	}
+	r.common = commonInputs(r.rows, r.width)
+	r.sparse = subtractInputs(r.rows, r.common, r.width)
 	return r
 }
 
@@ -121,9 +125,13 @@ func (r *regression) loss(gradient []float64) (loss float64) {
 		loss += w * gradient[j] / 2
 	}
 	scores, p := make([]float64, len(r.weights)/r.width), []float64{0}
-	for i, row := range r.rows {
+	commonScores, slopes := make([]float64, len(scores)), make([]float64, len(scores))
+	for k := range scores {
+		commonScores[k] = dot(r.weights[k*r.width:], r.common)
+	}
+	for i, row := range r.sparse {
 		for k := range scores {
-			scores[k] = dot(r.weights[k*r.width:], row)
+			scores[k] = commonScores[k] + dot(r.weights[k*r.width:], row)
 		}
 		if r.data.Numbers != nil {
 			off := scores[0] - r.data.Numbers[i]
@@ -136,13 +144,22 @@ func (r *regression) loss(gradient []float64) (loss float64) {
 			p[r.data.Y[i]]--
 		}
 		for k := range scores {
-			to, slope := gradient[k*r.width:], p[scoreLabel(k, r.data.Labels)]
-			for _, in := range row {
-				to[in.index] += slope * float64(in.value)
-			}
+			slope := p[scoreLabel(k, r.data.Labels)]
+			addScaled(gradient[k*r.width:], slope, row)
+			slopes[k] += slope
 		}
 	}
+	for k, slope := range slopes {
+		addScaled(gradient[k*r.width:], slope, r.common)
+	}
 	return loss
+}
+
+// addScaled adds a multiple of a sparse row to sums.
+func addScaled(sums []float64, factor float64, row []input) {
+	for _, in := range row {
+		sums[in.index] += factor * float64(in.value)
+	}
 }
 
 // learnPriors re-estimates each input's prior variance from its fitted weights. Each estimate is pulled towards the average
