@@ -10,7 +10,7 @@ CHECKOUT = OMP_NUM_THREADS=1 PYTHONPATH="$(CURDIR)/python" CAUCUS_BIN="$(or $(CA
 # $(call measure,PACKAGE,TEST) runs a benchmark in its folder, where go test shows what it prints.
 measure = go test -C $(1) -tags bench -timeout 1h -run '^$(2)$$'
 
-.PHONY: help up build docs wheel release test test-all test-python pretrained python-lock lint-python engines scoring interop interop-lock simulate fuzz faults many vet lint lint-page images joint owners helps contest peers peers-lock speed bench test-compose
+.PHONY: help up build docs wheel release test test-all test-python pretrained python-lock lint-python engines scoring growth interop interop-lock simulate fuzz faults many vet lint lint-page images joint owners helps contest peers peers-lock speed bench test-compose
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -131,6 +131,9 @@ speed: ## the part of make bench that needs no root: throughput, training and ba
 
 scoring: $(BINARY) ## the part of make bench that compares a pack, the CLI and a live team with direct library calls; needs uv: make scoring [ROWS=1000000]
 	$(CHECKOUT) python/tools/stack current python bench/scoring.py $(or $(ROWS),1000000)
+
+growth: $(BINARY) ## measure how each job's cost grows with its table; needs Linux and uv: make growth [ONLY="train rows"] [WITH=--help]
+	$(CHECKOUT) python/tools/stack current python bench/growth/main.py $(ONLY) $(WITH)
 
 bench: speed scoring many ## print each figure beside its goal; fails on a regression against the previous release
 	$(call measure,tests/simulation/laptop,TestAWholeLesson) -v
