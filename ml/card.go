@@ -20,6 +20,8 @@ type Card struct {
 
 	OwnCode bool `json:"own_code,omitempty" description:"the user wrote the model, so two of the same kind may differ in algorithm"`
 
+	NoThreshold bool `json:"no_threshold,omitempty" description:"its class can differ from its most probable one, as an SVM's, but not because of a decision threshold"`
+
 	Tested int    `json:"tested,omitempty" description:"number of validation rows; related rows, such as one patient's visits, count as one"`
 	Later  *Later `json:"later,omitempty" description:"score in a time-based split, if worse than the ordinary score"`
 

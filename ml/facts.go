@@ -7,7 +7,8 @@ import "slices"
 type Facts struct {
 	Always   string  `json:"always,omitempty" description:"the baseline's prediction: the most common class (regression uses the median)"`
 	Fixed    float64 `json:"fixed" description:"accuracy or MAE of the baseline, a constant prediction"`
-	NoBetter bool    `json:"no_better,omitempty" description:"the model is not clearly better than the baseline"`
+	NoBetter bool    `json:"no_better,omitempty" description:"the model is not clearly better than the baseline, by AUC or squared error"`
+	AUC      float64 `json:"auc,omitempty" description:"the model's held-out ROC AUC, as the one-vs-rest macro average"`
 
 	Relies []Reliance `json:"relies,omitempty" description:"the most important features, in descending order"`
 
@@ -54,7 +55,8 @@ func (f *Facts) ImportantFeatures() (names []string) {
 // IsValid reports whether all of f, which may be nil, is in range.
 func (f *Facts) IsValid() bool {
 	isPart := func(x float64) bool { return x >= 0 && x <= 1 }
-	return f == nil || f.Fixed >= 0 && f.Fixed < maxNumber && isPart(f.Alone) && max(len(f.Relies), len(f.GiveAway)) <= MaxNamedColumns &&
+	return f == nil || f.Fixed >= 0 && f.Fixed < maxNumber && isPart(f.Alone) && isPart(f.AUC) &&
+		max(len(f.Relies), len(f.GiveAway)) <= MaxNamedColumns &&
 		!slices.ContainsFunc(f.Relies, func(r Reliance) bool { return !isPart(r.Loss) }) &&
 		(f.Rare == nil || f.Rare.Found >= 0 && f.Rare.Found <= f.Rare.Rows)
 }
@@ -72,13 +74,15 @@ func (f *Facts) redacted(minRows int) *Facts {
 	return &redacted
 }
 
-// rounded returns a copy of f (nil for nil) with Fixed and Alone rounded to two digits. From an exact score, someone who
+// rounded returns a copy of f (nil for nil) with its scores rounded to two digits. From an exact score, someone who
 // knows all training rows but one could work out the remaining row.
 func (f *Facts) rounded() *Facts {
 	if f == nil {
 		return nil
 	}
 	r := *f
-	r.Fixed, r.Alone = twoDigits(f.Fixed), twoDigits(f.Alone)
+	r.Fixed = twoDigits(f.Fixed)
+	r.Alone = twoDigits(f.Alone)
+	r.AUC = twoDigits(f.AUC)
 	return &r
 }

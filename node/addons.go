@@ -8,6 +8,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/reach"
 	"caucus/ml"
+	"caucus/ml/metric"
 	"caucus/node/addon/batch"
 	"caucus/node/addon/evaluate"
 	"caucus/node/addon/hiddentest"
@@ -59,7 +60,8 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 	n.team.Refresh() // update the team's snapshot (View) with what the add-ons have loaded from disk
 	test.StartMeasuring()
 	n.addOns = addOnStatus{
-		adoptNames: finder.Adopt, namesNote: finder.Note, labels: labelled.Labels,
+		overBaseline: heldOut.OverBaseline,
+		adoptNames:   finder.Adopt, namesNote: finder.Note, labels: labelled.Labels,
 		newTableNote: test.NewTableNotice, teamHasHandOut: test.IsHandedOut, fetchTable: test.FetchTable, handsOut: test.Offered != nil,
 	}
 	if test.Taken != nil {
@@ -149,6 +151,7 @@ func (c Config) scoringConfig(heldOut *heldout.Votes, labelled *labels.Store, te
 // addOnStatus holds the add-ons' callbacks, which the node uses to join a team and to answer /members, /doctor and
 // /privacy.
 type addOnStatus struct {
+	overBaseline   func() (_ metric.Lead, ok bool)
 	adoptNames     func(context.Context, *team.View)
 	namesNote      func() (note string, adopted bool)
 	labels         func() api.Labels
@@ -161,6 +164,7 @@ type addOnStatus struct {
 
 // noAddOns is the status of a node with Config.CoreOnly.
 var noAddOns = addOnStatus{
+	overBaseline:   func() (metric.Lead, bool) { return metric.Lead{}, false },
 	adoptNames:     func(context.Context, *team.View) {},
 	namesNote:      func() (string, bool) { return "", false },
 	labels:         func() api.Labels { return api.Labels{} },

@@ -11,6 +11,7 @@ import (
 	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/ml/images"
+	"caucus/ml/metric"
 	"caucus/node/api"
 )
 
@@ -128,6 +129,9 @@ func (n *Node) checkModel(ctx context.Context) (found []api.Finding) {
 	case len(answers) == 1 && answers[0].Abstain != "":
 		wrong("It abstains on a typical row: "+answers[0].Abstain, "Check its training data. For an app, run: caucus probe URL")
 	}
+	if what := n.whyUseless(card.Facts); what != "" {
+		wrong(what, "Check that the targets belong to their rows. Otherwise it needs more rows, or better features.")
+	}
 	members := n.recent.Members(view)
 	if note, taken := n.addOns.namesNote(); note != "" && !taken {
 		wrong("Its features have no names.", note)
@@ -154,4 +158,20 @@ func (n *Node) checkModel(ctx context.Context) (found []api.Finding) {
 		found = []api.Finding{{Question: withModel, OK: true, What: what, Do: n.addOns.labels().Note}}
 	}
 	return found
+}
+
+// whyUseless says that this node's model is not clearly better than the baseline, or returns "". facts may be nil.
+func (n *Node) whyUseless(facts *ml.Facts) string {
+	const text = "It is not clearly better than the baseline"
+	lead, isMeasured := n.addOns.overBaseline()
+	switch {
+	case facts.KnowsReliance() && !facts.NoBetter:
+	case facts.KnowsReliance() && facts.AUC > 0:
+		return fmt.Sprintf("%s: its AUC is %.2f.", text, facts.AUC)
+	case facts.KnowsReliance():
+		return text + "."
+	case isMeasured && !lead.IsSignificant() && lead.Metric != metric.Accuracy:
+		return fmt.Sprintf("%s: its %s is %s.", text, lead.Metric.Name(), lead.Metric.Format(lead.Score))
+	}
+	return ""
 }

@@ -134,7 +134,7 @@ func TestTeamComparisonResetsWhenLastTeammateIsRemoved(t *testing.T) {
 func testTeamComparisonResetsWhenLastTeammateIsRemoved(t *simulation.T) {
 	root, ana := t.TempDir(), town(t, "ana", 1)
 	nodes := runAll(t, root, ana, town(t, "bo", 4))
-	saysWorth(t, nodes[0], "The ensemble is worse")
+	reliesOnItself(t, nodes[0])
 	if _, err := clientOf(nodes[0]).Remove(t.Context(), "bo"); err != nil {
 		t.Fatal(err)
 	}

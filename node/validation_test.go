@@ -235,7 +235,7 @@ func testRowOutsideDominantMembersRangeIsNotConfident(t *simulation.T) {
 	}
 	for _, more := range []float64{1.2, 12} { // votes that are far apart must not hide it
 		n := runAll(t, t.TempDir(), owner(t, "ana", children(92, 0)), owner(t, "bo", children(112, more)))[0]
-		saysWorth(t, n, "The ensemble is worse")
+		reliesOnItself(t, n)
 		usual, tall := reply(t, n, "height=80"), reply(t, n, "height=110")
 		const note = "height 110 is outside the training range of ana"
 		if strings.Contains(fmt.Sprint(usual.Notes), "outside") || tall.Clear || tall.Interval[1] < 15.3 ||

@@ -72,6 +72,14 @@ func saysWorth(t testing.TB, n *running, want string) {
 	})
 }
 
+// reliesOnItself waits until the node has found that its teammates do harm on its rows.
+func reliesOnItself(t testing.TB, n *running) {
+	t.Helper()
+	eventually(t, "measured true", func() string {
+		return fmt.Sprint(n.EnsembleGain().State, " ", n.EnsembleGain().SelfWeight > 0.9)
+	})
+}
+
 func TestSelfWeightKeepsEnsembleAsGoodAsOwnModel(t *testing.T) {
 	t.Parallel()
 	for name, prepare := range map[string]func(ana, bo, cy *node.Config){
@@ -83,7 +91,7 @@ func TestSelfWeightKeepsEnsembleAsGoodAsOwnModel(t *testing.T) {
 			ana, bo, cy := town(t, "ana", 1), town(t, "bo", 4), town(t, "cy", 5)
 			prepare(&ana, &bo, &cy)
 			n := runAll(t, t.TempDir(), ana, bo, cy)[0]
-			saysWorth(t, n, "The ensemble is worse than your model on your rows: its predictions of price are higher than yours.")
+			reliesOnItself(t, n)
 			if choice := n.EnsembleGain().Choice; !strings.Contains(choice, "--for anyone") {
 				t.Errorf("the node does not say what to type: %q", choice)
 			}
@@ -91,7 +99,7 @@ func TestSelfWeightKeepsEnsembleAsGoodAsOwnModel(t *testing.T) {
 			if alone := e.Members[0].Number.Error; e.Joint.Number.Error > 1.1*alone || e.Anyone.Number.Error < 5*alone {
 				t.Errorf("off by %.0f alone, %+v together, %+v for anyone", alone, e.Joint.Number, e.Anyone.Number)
 			}
-			eventually(t, fmt.Sprint(bo.LentFile != nil), func() string { return fmt.Sprint(strings.Contains(n.EnsembleGain().Text, "of your own rows: MAE")) })
+			eventually(t, fmt.Sprint(bo.LentFile != nil), func() string { return fmt.Sprint(strings.Contains(n.EnsembleGain().Text, "of your own rows: RMSE")) })
 		})
 	}
 }
@@ -135,7 +143,7 @@ func TestWorthExplainsEnsembleVersusOwnModel(t *testing.T) {
 	untestable := town(t, "al", 1)
 	untestable.Table, untestable.Model = nil, fewRows{untestable.Model}
 	for want, configs := range map[string][]node.Config{
-		"accuracy 100% for your model, 100% for the ensemble. It is not clear yet": {berries("ana", "good", "bad"), lending(t, berries("bo", "good", "bad"))},
+		"AUC 1.000 for your model, 1.000 for the ensemble. It is not clear yet": {berries("ana", "good", "bad"), lending(t, berries("bo", "good", "bad"))},
 		"seem to mean something else":          {berries("ana", "bad", "good"), berries("bo", "good", "bad")},
 		"caucus set --send-rows":               {town(t, "ana", 1), town(t, "bo", 1)},
 		"only one class":                       {berries("ana", "good", "good"), berries("bo", "bad", "bad")},
@@ -148,6 +156,15 @@ func TestWorthExplainsEnsembleVersusOwnModel(t *testing.T) {
 	} {
 		simulation.RunCase(t, want, func(t *simulation.T) { saysWorth(t, runAll(t, t.TempDir(), configs...)[0], want) })
 	}
+}
+
+func TestWorseIsSaidOfTheEnsembleThatPredicts(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana := town(t, "ana", 1)
+		ana.For = api.ForAnyone
+		n := runAll(t, t.TempDir(), ana, lending(t, town(t, "bo", 4)))[0]
+		saysWorth(t, n, "for the ensemble. The ensemble is worse than your model.")
+	})
 }
 
 func TestTeamComparisonUsesLabelsAndSurvivesRestart(t *testing.T) {
@@ -163,7 +180,7 @@ func testTeamComparisonUsesLabelsAndSurvivesRestart(t *simulation.T) {
 	eventually(t, "30", func() string { return fmt.Sprint(nodes[0].EnsembleGain().Rows) })
 	nodes[0].Close()
 	nodes[1].Close()
-	saysWorth(t, run(t, root, ana), "of your own rows: MAE")
+	saysWorth(t, run(t, root, ana), "of your own rows: RMSE")
 }
 
 // unmeasured is a model whose error is unknown, as that of a server is.
@@ -242,7 +259,7 @@ func testValidationSendsOnlyCentroids(t *simulation.T) {
 	root, bo := t.TempDir(), town(t, "bo", 4)
 	n := run(t, root, town(t, "ana", 1))
 	spy, heard := spyOn(t, root, n, bo, team.Card{Groups: bo.Groups})
-	saysWorth(t, n, "are higher than yours")
+	reliesOnItself(t, n)
 	told := spy.Refresh().Members[1]
 	for g := range told.Groups.Rows {
 		if got, want := <-heard, fmt.Sprint(told.Groups.MeanRow(told.Columns, g)); got != want {
@@ -303,11 +320,11 @@ func TestTeamComparisonSurvivesTeammateOutage(t *testing.T) {
 func testTeamComparisonSurvivesTeammateOutage(t *simulation.T) {
 	root, bo := t.TempDir(), town(t, "bo", 4)
 	nodes := runAll(t, root, town(t, "ana", 1), bo)
-	saysWorth(t, nodes[0], "The ensemble is worse")
+	reliesOnItself(t, nodes[0])
 	nodes[1].Close()
 	bo.Model = down{bo.Model}
 	run(t, root, bo, nodes[0])
-	saysWorth(t, nodes[0], "The ensemble is worse")
+	reliesOnItself(t, nodes[0])
 }
 
 type down struct{ ml.Model }
@@ -325,7 +342,7 @@ func testSelfWeightDoesNotApplyOutsideOwnRange(t *simulation.T) {
 	sold := houses(400, 1)
 	slices.SortFunc(sold, func(a, b house) int { return cmp.Compare(a.area, b.area) })
 	n := runAll(t, t.TempDir(), owner(t, "ana", houseTable(sold[:100], 1)), owner(t, "bo", houseTable(sold[50:], 4)))[0]
-	saysWorth(t, n, "The ensemble is worse")
+	reliesOnItself(t, n)
 	for query, mine := range map[string]bool{"area=80": true, "area=200": false, "area=200&for=me": true} {
 		if reply := get(n, "/consensus?year=1970&"+query); strings.Contains(reply, `"own_part"`) != mine {
 			t.Errorf("%s: %s", query, reply)

@@ -23,7 +23,17 @@ def patients(count: int, mean_age: float) -> pd.DataFrame:
     })
 
 
+def with_deaths(table: pd.DataFrame) -> pd.DataFrame:
+    """Replace the target by a rare one."""
+    is_at_risk = (table.hba1c > 7) & (table.smoker == "yes")
+    log_odds = 0.04 * (table.age - 65) + 1.6 * is_at_risk + 1.2 * (table.creatinine > 1.3) - 3
+    died = np.where(rng.logistic(size=len(table)) < log_odds, "yes", "no")
+    return table.drop(columns=["postcode", "readmitted"]).assign(died=died)
+
+
 patients(100, mean_age=62).to_csv("north.csv", index=False)
 patients(900, mean_age=58).to_csv("south.csv", index=False)
 patients(700, mean_age=68).to_csv("west.csv", index=False)
 patients(1000, mean_age=62).to_csv("north-test.csv", index=False)
+for site, count in {"north": 400, "south": 900, "west": 700}.items():
+    with_deaths(patients(count, mean_age=62)).to_csv(f"{site}-deaths.csv", index=False)

@@ -3,6 +3,7 @@ package aggregate
 import (
 	"fmt"
 
+	"caucus/ml/metric"
 	"caucus/node/api"
 	"caucus/node/scoring/metrics"
 )
@@ -12,7 +13,11 @@ func newScores(p *Poll) *metrics.Accumulator {
 	for _, app := range p.Apps {
 		names = append(names, app.Name)
 	}
-	return metrics.New(names, p.Classes(), metrics.Ensembles{Joint: p.combine})
+	scores := metrics.New(names, p.Classes(), metrics.Ensembles{Joint: p.combine})
+	if len(p.Classes()) > 0 { // the vote gives no probabilities
+		scores.Metric = metric.BalancedAccuracy
+	}
+	return scores
 }
 
 // Evaluation returns the scores of each app and of the vote, or nil if the table has no target.

@@ -63,7 +63,7 @@ On its own training rows, a model is scored by its out-of-fold predictions.`,
 	}
 	e.data.flags(cmd)
 	countingFlags(cmd, &e.options)
-	cmd.Flags().BoolVar(&e.columns.AUC, "auc", false, "Show ROC AUC also for more than two classes (one-vs-rest, macro average)")
+	cmd.Flags().BoolVar(&e.columns.AUC, "auc", false, "Show ROC AUC also where another metric decides")
 	cmd.Flags().BoolVar(&e.columns.LogLoss, "log-loss", false, "Also show the log loss")
 	cmd.Flags().StringVar(&e.save, "save", "", "Also write a report without any data rows to `FILE.html`, or a hidden test's leaderboard to FILE.csv")
 	return cmd

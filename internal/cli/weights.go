@@ -71,7 +71,7 @@ func (r *weightsReport) show(w api.Weights) {
 		return
 	}
 	hasBoard := r.board.Joint.Counted > 0
-	repeatsBoard := hasBoard && w.Worth.Rows > 0 && w.Worth.Verdict == api.Unknown
+	repeatsBoard := hasBoard && w.Worth.Rows > 0 && r.board.Board == nil && r.board.HasTeam()
 	if !isAlone && !repeatsBoard {
 		showWorth(w.Worth)
 	}

@@ -42,6 +42,7 @@ var steps = []step{
 	{apply: assumeProvedTokens},
 	{apply: invertNameBindings},
 	{apply: addAuditVerdicts},
+	{apply: addVerdictMetrics},
 	{apply: removeTemporaryFiles},
 	{apply: convertUploads},
 }

@@ -180,6 +180,13 @@ var stepCases = []struct {
 		want: "[true true]",
 	},
 	{
+		name: "a teammate's report names its metric", fixture: "0.11.0/state/nodes/sam",
+		edits: files{"gains.json": `{"eli":{"verdict":"better","rows":40,"alone":9,"together":7,"number":true}}`},
+		read:  fromFile("gains.json"),
+		want: `{"eli":{"alone":9,"metric":"mae","metric_alone":9,"metric_together":7,"number":true,"rows":40,` +
+			`"together":7,"verdict":"better"}}`,
+	},
+	{
 		name: "a muted member gets a verdict", fixture: "0.9.0/state/nodes/dana",
 		edits: files{"worth.json": `{"card":2264673478,"trust":{"muted":["eli"],"power":1.25}}`},
 		read:  fromFile("worth.json"),

@@ -33,6 +33,7 @@ func Load(b []byte, o Options) (*Model, error) {
 		m.setColumns(o.FeatureNames)
 		m.setLabels(o.LabelNames, o.MatchLabels)
 		m.dryRun()
+		m.card.NoThreshold = m.file.hasOperator("SVMClassifier")
 	})
 	if err != nil {
 		return nil, err

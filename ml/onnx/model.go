@@ -46,8 +46,12 @@ func (m *Model) Categories(column int) (all []string) {
 
 // Properties implements ml.Declarer. An SVM's support vectors are training rows.
 func (m *Model) Properties() ml.Properties {
-	keepsRows := func(n *node) bool { return n.op == "SVMClassifier" || n.op == "SVMRegressor" }
-	return ml.Properties{InProcess: true, Imported: true, Lendable: !slices.ContainsFunc(m.file.nodes, keepsRows)}
+	keepsRows := m.file.hasOperator("SVMClassifier") || m.file.hasOperator("SVMRegressor")
+	return ml.Properties{InProcess: true, Imported: true, Lendable: !keepsRows}
+}
+
+func (f *file) hasOperator(op string) bool {
+	return slices.ContainsFunc(f.nodes, func(n *node) bool { return n.op == op })
 }
 
 // Named returns a copy of the model that takes the target, label and column names from a teammate's card, where it has none.

@@ -144,7 +144,7 @@ func (c *ensembleSearch) run(ctx context.Context) (outOfFold, error) {
 			return outOfFold{}, err
 		}
 		if k.Kind == "bayes" { // naive Bayes is badly calibrated
-			k.Calibration = new(calibrate(k.answers, truth.Y))
+			k.Calibration = new(Calibrate(k.answers, truth.Y))
 		} else if truth.Labels > 2 { // a forest is underconfident with many labels, and would get too little weight
 			k.Calibration = new(calibrateGently(k.answers, truth.Y))
 		}

@@ -20,7 +20,7 @@ type ensemble []part
 type part struct {
 	Kind        string       `json:"kind"`
 	Share       float64      `json:"share"`
-	Calibration *calibration `json:"calibration,omitempty"`
+	Calibration *Calibration `json:"calibration,omitempty"`
 	*withWords               // nil until it is fitted
 }
 
@@ -78,7 +78,7 @@ func (m ensemble) Predict(x [][]float64, words [][]string) (sums [][]float64) {
 func (p part) calibrated(answers [][]float64) [][]float64 {
 	if p.Calibration != nil {
 		for _, a := range answers {
-			p.Calibration.apply(a, a)
+			p.Calibration.Apply(a, a)
 		}
 	}
 	return answers
@@ -137,5 +137,5 @@ func loadEnsemble(b []byte, shared ensemble) (ensemble, error) {
 func (p part) fits(columns, labels int) bool {
 	c, l := p.Size()
 	return c == columns && l == labels && p.Share > 0 && !algorithms.KeepsRows(p.Kind) &&
-		(p.Calibration == nil || labels > 0 && p.Calibration.isValid())
+		(p.Calibration == nil || labels > 0 && p.Calibration.IsValid())
 }

@@ -103,7 +103,7 @@ func (r *permutationTest) result(ctx context.Context, f *ml.Facts) *ml.Facts {
 	order := sampleOf(len(r.tried), len(r.tried))
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(r.permutedErrors[b], r.permutedErrors[a]) })
 	var relied []int
-	beatsBaseline := sum < fixed && (!f.NoBetter || isClearlyBetter(r.errors, r.baselineErrors, len(r.errors)))
+	beatsBaseline := sum < fixed && !f.NoBetter
 	for _, k := range order[:min(len(order), ml.MaxNamedColumns)] {
 		loss := (r.permutedErrors[k] - sum) / (fixed - sum) / 2 // halved: permuting a column adds twice the error of removing it
 		if beatsBaseline && loss >= 0.0025 && r.permutedErrors[k]-sum >= (r.permutedErrors[order[0]]-sum)/20 {

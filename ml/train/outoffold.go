@@ -191,14 +191,14 @@ func (m *Model) sameEnsemble(d algorithms.Data) *ensembleSearch {
 }
 
 // predictions converts a model's raw outputs to Predictions, with calibrated probabilities if t is a classification table.
-func (c calibration) predictions(t *dataset.Dataset, answers [][]float64) (predictions []ml.Prediction) {
+func (c Calibration) predictions(t *dataset.Dataset, answers [][]float64) (predictions []ml.Prediction) {
 	for _, a := range answers {
 		if t.Numbers != nil {
 			predictions = append(predictions, ml.Prediction{Number: a[0]})
 			continue
 		}
 		p := make([]float64, len(a))
-		c.apply(p, a)
+		c.Apply(p, a)
 		predictions = append(predictions, ml.Prediction{Label: mostLikely(p), Probabilities: p})
 	}
 	return predictions

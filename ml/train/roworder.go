@@ -177,3 +177,10 @@ func nearestNeighborErrors(ctx context.Context, d algorithms.Data, folds [][]int
 	}
 	return table.Pick(errors, tested)
 }
+
+// isClearlyBetter compares two models' errors on the same rows. It reports whether the first mean is lower by 5% and by two
+// standard errors. tested is the number of independent rows.
+func isClearlyBetter(errors, others []float64, tested int) bool {
+	gain, deviation := stat.MeanStdDev(floats.SubTo(make([]float64, len(errors)), others, errors), nil)
+	return gain > max(stat.Mean(others, nil)/20, 2*stat.StdErr(deviation, float64(tested)))
+}

@@ -36,7 +36,7 @@ type modelFile[Card, Classifier any] struct {
 	Format      string      `json:"format"`
 	Version     int         `json:"version"`
 	Card        Card        `json:"card"`
-	Calibration calibration `json:"calibration"`
+	Calibration Calibration `json:"calibration"`
 	Trained     []uint32    `json:"trained"`
 	Vocabulary  []string    `json:"vocabulary,omitempty"`
 	Classifier  Classifier  `json:"classifier"`
@@ -159,7 +159,7 @@ func (m *Model) check() error {
 	if columns != len(m.encoder.Sizes()) || labels != len(m.card.Labels) {
 		return errors.New("its model card does not match its estimator")
 	}
-	if !m.calibration.isValid() || !m.card.Later.IsValid() || !m.card.Facts.IsValid() || !m.card.Number.IsValid() {
+	if !m.calibration.IsValid() || !m.card.Later.IsValid() || !m.card.Facts.IsValid() || !m.card.Number.IsValid() {
 		return errors.New("its calibration or a score on its model card is out of range")
 	}
 	return nil

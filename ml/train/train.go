@@ -46,7 +46,7 @@ type Model struct {
 	card        ml.Card
 	encoder     *ml.Encoder
 	classifier  *withWords
-	calibration calibration
+	calibration Calibration
 	within      *withinPeriod // replaces classifier and calibration for some rows; may be nil
 	trained     []uint32      // fingerprints of the rows that it was fitted on, sorted
 	minRows     int           // see Options.MinRows
@@ -193,7 +193,7 @@ func (m *Model) fitKind(ctx context.Context, data algorithms.Data, later *timeSp
 			return err
 		}
 	}
-	m.measure(m.outOfFold.answers, truth, later, calibrate)
+	m.measure(m.outOfFold.answers, truth, later, Calibrate)
 	if !once {
 		m.classifier = nil // free the last fold's model before fitting the final one
 		m.classifier, err = fitClassifier(ctx, m.card.Kind, data, o)
@@ -202,9 +202,9 @@ func (m *Model) fitKind(ctx context.Context, data algorithms.Data, later *timeSp
 }
 
 // uncalibrated is the calibration of a model that has no probabilities to calibrate.
-var uncalibrated = calibration{Even: 0.05, Power: 1}
+var uncalibrated = Calibration{Even: 0.05, Power: 1}
 
-type calibrator func(probabilities [][]float64, y []int) calibration
+type calibrator func(probabilities [][]float64, y []int) Calibration
 
 // measure calibrates the model on its out-of-fold predictions, and writes their scores on the card.
 func (m *Model) measure(answers [][]float64, truth algorithms.Data, later *timeSplit, calibrate calibrator) {
@@ -218,11 +218,11 @@ func (m *Model) measure(answers [][]float64, truth algorithms.Data, later *timeS
 	case len(answers) == 0:
 	case m.card.Number != nil:
 		m.card.Number.Measure(slices.Concat(answers...), errors)
-		m.card.Facts = newFacts(answers, truth, nil, m.card.Tested)
+		m.card.Facts = newFacts(answers, truth, nil)
 	case len(m.card.Labels) > 1:
 		m.calibration = calibrate(answers, truth.Y)
 		m.card.Accuracy, m.card.Balanced = score(answers, truth.Y)
-		m.card.Facts = newFacts(answers, truth, m.card.Labels, m.card.Tested)
+		m.card.Facts = newFacts(answers, truth, m.card.Labels)
 	}
 }
 
@@ -301,7 +301,7 @@ func (m *Model) predict(rows []ml.Row, out []ml.Prediction) {
 }
 
 // predictWith is like predict for the rows with the given indexes.
-func (m *Model) predictWith(predict func([][]float64, [][]string) [][]float64, c calibration, rows []ml.Row, indexes []int, out []ml.Prediction) {
+func (m *Model) predictWith(predict func([][]float64, [][]string) [][]float64, c Calibration, rows []ml.Row, indexes []int, out []ml.Prediction) {
 	xs := make([][]float64, 0, len(indexes))
 	texts := make([][]string, 0, len(indexes))
 	asked := make([]int, 0, len(indexes))
@@ -320,7 +320,7 @@ func (m *Model) predictWith(predict func([][]float64, [][]string) [][]float64, c
 	for k, p := range predict(xs, texts) {
 		i := asked[k]
 		if m.card.Number == nil {
-			c.apply(p, p)
+			c.Apply(p, p)
 		}
 		if math.IsNaN(slices.Max(p)) {
 			out[i].Abstain = "this model is damaged: retrain it"

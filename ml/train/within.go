@@ -17,7 +17,7 @@ import (
 type withinPeriod struct {
 	Column      string      `json:"column"` // see ml.Later
 	Until       float64     `json:"until"`  // the end of the period, in days since 1970
-	Calibration calibration `json:"calibration"`
+	Calibration Calibration `json:"calibration"`
 
 	parts  ensemble             // shares its fitted models with the first ensemble
 	dateOf func(ml.Row) float64 // see ml.DateReader
@@ -83,7 +83,7 @@ func (s *savedWithin) load(m *Model) (_ *withinPeriod, err error) {
 	if w.parts, err = loadEnsemble(s.Parts, m.parts()); err != nil {
 		return nil, err
 	}
-	if m.parts() == nil || !w.parts[0].fits(m.classifier.Size()) || !w.Calibration.isValid() {
+	if m.parts() == nil || !w.parts[0].fits(m.classifier.Size()) || !w.Calibration.IsValid() {
 		return nil, errors.New("the model file is damaged: its two ensembles don't match")
 	}
 	w.dateOf = ml.DateReader(m.card.Columns, w.Column)

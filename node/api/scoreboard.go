@@ -5,13 +5,14 @@ import (
 	"slices"
 
 	"caucus/internal/advice"
+	"caucus/ml/metric"
 	"caucus/node/note"
 )
 
 // Evaluation is the leaderboard: the scores of each member and of the ensemble. It is the reply of GET and POST /evaluate.
 type Evaluation struct {
 	About     string   `json:"about" description:"which rows were scored, as a sentence"`
-	Verdict   string   `json:"verdict" description:"who is best, as a sentence; empty without teammates"`
+	Verdict   string   `json:"verdict" description:"who is best, and whether the ensemble helps, as sentences; empty without teammates"`
 	Target    string   `json:"target,omitempty" description:"name of the target column"`
 	Rows      int      `json:"rows" description:"number of labelled rows"`
 	Method    string   `json:"method" description:"the voting method of the ensemble: auto, majority, soft or learnt"`
@@ -25,6 +26,8 @@ type Evaluation struct {
 	Confusion [][]int  `json:"confusion" description:"the ensemble's confusion matrix, indexed by true class and then by predicted class"`
 	Sure      []Sure   `json:"sure" description:"the ensemble's calibration curve"`
 	Noted
+
+	Metric metric.Metric `json:"metric,omitempty" enum:"auc,balanced_accuracy,accuracy,rmse,mae" description:"the metric that decides the ranks and the verdict"`
 
 	Findings []EvaluationFinding `json:"findings,omitempty" description:"the verdict and notes in machine-readable form"`
 
@@ -53,6 +56,7 @@ type Gain struct {
 	Together float64 `json:"together" description:"the same score for the ensemble at that member's node"`
 	Number   bool    `json:"number,omitempty" description:"regression: the two scores are MAE"`
 	Offline  bool    `json:"offline,omitempty" description:"the member has not answered; its figures, if any, are those that it last reported"`
+	Tested
 }
 
 // Cells is the leaderboard as plain text. The terminal, the web UI and Python only choose columns and lay them out.
@@ -118,6 +122,8 @@ type Score struct {
 	Note   string  `json:"note,omitempty" description:"a remark about a member, such as why it has no score"`
 	Origin string  `json:"origin,omitempty" enum:"new_row,held_out,reported,confirmed,shared_row,other_rows,group_mean,stand_in,learnt,knows_part,unchecked,other_columns,too_good,refuted" description:"how most of a member's predictions relate to its training data. new_row: a row in neither table. held_out: out-of-fold. reported: out-of-fold according to its owner. confirmed: reported, and confirmed on new rows. shared_row: out-of-fold, on a row that two different tables share. other_rows: trained on another table. group_mean: predicted for a centroid. stand_in: substituted by another model. learnt: trained on the row. knows_part: trained on some of the rows. unchecked: unknown training data. other_columns: needs a column that differs here. too_good: suspected leakage. refuted: much worse on new rows"`
 
+	Offline bool `json:"offline,omitempty" description:"the member cannot vote now; its scores, if any, are earlier ones on the same rows"`
+
 	AtMost *UpperBound `json:"at_most,omitempty" description:"if a member has no score: that on the rows that it may have been trained on"`
 
 	CountsAnyone *float64 `json:"counts_anyone,omitempty" description:"a member's mean weight without self weight, if it differs"`
@@ -125,6 +131,7 @@ type Score struct {
 	AUC      *float64  `json:"auc,omitempty" description:"ROC AUC; with more than two classes, the one-vs-rest macro average"`
 	AUCRange []float64 `json:"auc_range,omitempty" description:"95% CI of the AUC; only with two classes"`
 	LogLoss  *float64  `json:"log_loss,omitempty" description:"log loss of the probabilities"`
+	Balanced *float64  `json:"balanced_accuracy,omitempty" description:"mean recall of the classes; only if it is the deciding metric"`
 
 	Number *NumberScore `json:"number,omitempty" description:"regression metrics, which replace the accuracy"`
 }
@@ -154,7 +161,7 @@ func (e Evaluation) Ranking() []Score {
 
 // HasTeam is false if exactly one member was measured, so that the ensemble's score just repeats that member's.
 func (e Evaluation) HasTeam() bool {
-	return len(slices.DeleteFunc(slices.Clone(e.Members), func(s Score) bool { return s.Counted == 0 })) != 1
+	return len(slices.DeleteFunc(slices.Clone(e.Members), func(s Score) bool { return s.Counted == 0 || s.Offline })) != 1
 }
 
 // Count formats a row count. For privacy, one below MinRows becomes "fewer than N", except 0, which exposes no row.

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"caucus/internal/advice"
+	"caucus/ml/metric"
 	"caucus/node/api"
 	"caucus/node/note"
 )
@@ -27,7 +28,7 @@ func examples(isFull bool) (values []any) {
 		"target", "price", "for", "anyone", "reason", "it is busy", "problem", "no member is named cy", "who", "bo (busy)",
 		"rows", 55, "of", 200, "found", 6, "false_alarms", 3, "least", 20, "labels",
 		[]string{"gout", "flu"},
-		"score", 0.9, "balanced", 0.8, "accuracy", 0.7, "alone", 0.84, "team", 0.88,
+		"metric", metric.AUC, "score", 0.9, "balanced", 0.8, "accuracy", 0.7, "alone", 0.84, "team", 0.88,
 		"loss", 0.66, "best_loss", 0.55, "baseline", 0.62,
 		"members",
 		[]string{"bo"},
@@ -40,7 +41,7 @@ func examples(isFull bool) (values []any) {
 		return values
 	}
 	values = append(values, "members", []string{"bo", "cy"}, "features", []string{"age", "sex"}, "error", 3.2, "own", 7,
-		"typo", "agee", "labelled", 12, "without", "cy", "way", "higher", "cause", "Their id is not among the lent ids")
+		"typo", "agee", "labelled", 12, "without", "cy", "cause", "Their id is not among the lent ids")
 	for _, name := range strings.Fields("number answers swapped bound frozen silenced measured taught anyone shared " +
 		"centroids stand_in persons scored some key pending ids packed empty members_only sent") {
 		values = append(values, name, true)

@@ -13,12 +13,12 @@ var (
 	Nothing     = hint("nothing_measured", "Nothing was evaluated.")
 	OneAnswer   = warning("one_answer", "All these rows have the same target value, so the scores say little.")
 	NoBetter    = warning("no_better_than_baseline", "No model clearly beats the baseline.")
-	Best        = hint("best_member", "{{.member}} is the best member.")
-	NoBest      = hint("no_best_member", "No member is significantly better than all others.")
+	Best        = hint("best_member", "{{.member}} has the best {{.metric.Name}}.")
+	NoBest      = hint("no_best_member", "No member has a significantly better {{.metric.Name}} than all others.")
 	TeamIsBest  = hint("team_is_best", "The ensemble beats every member.")
 	AloneIsBest = hint("alone_is_best", "{{.member}} alone beats the ensemble.")
-	ChooseFor   = hint("choose_for", `With votes weighted for {{if eq .for "me"}}your own{{else}}anyone's{{end}} rows, the ensemble has `+
-		"{{if .number}}an MAE of {{off .score}}{{else}}an accuracy of {{percent .score}}{{end}} here.")
+	ChooseFor   = hint("choose_for", `With votes weighted for {{if eq .for "me"}}your own{{else}}anyone's{{end}} rows, `+
+		"the ensemble's {{.metric.Name}} is {{.metric.Format .score}} here.")
 	PartOfTeam = warning("part_of_team", "The ensemble's score includes only {{.members}} of the {{.of}} members.")
 )
 
@@ -66,7 +66,7 @@ const (
 
 // Notes on one member, printed after the member's name.
 var (
-	Offline  = hint("offline", "offline")
+	Offline  = hint("offline", "offline{{if .scored}}, so its score is an earlier one{{end}}")
 	Fitting  = hint("fitting", "not evaluated yet: it is still cross-validating its model")
 	NotAsked = hint("not_asked", "not evaluated: another table, and {{if .answers}}only lent predictions{{else}}no lent model{{end}}"+
 		"{{if .swapped}}. Its class labels seem swapped, so it has no weight{{end}}")
@@ -109,12 +109,11 @@ var (
 	AllAbstain  = hint("all_abstain", notMeasured+"your teammates abstain on all of them.")
 	NoTeammate  = hint("no_teammate", notMeasured+"no teammate can vote right now.")
 	OneLabel    = hint("one_label", "Your rows have only one class, so they cannot show whether the ensemble helps.")
-	Figures     = hint("figures", "On {{.rows}} of your own rows: "+
-		"{{if .number}}MAE {{off .alone}}{{else}}accuracy {{percent .alone}}{{end}} for your model, "+
-		"{{if .number}}{{off .team}}{{else}}{{percent .team}}{{end}} for the ensemble{{if .anyone}} without self weight{{end}}.")
-	Better      = hint("better", "The ensemble beats your model on your rows.")
-	Worse       = warning("worse", "The ensemble is worse than your model on your rows{{with .way}}: its predictions of {{$.target}} are {{.}} than yours{{end}}.")
-	CannotTell  = hint("cannot_tell", "It is not clear yet whether the ensemble beats your model on your rows.")
+	Figures     = hint("figures", "On {{count .rows}} of your own rows: "+
+		"{{.metric.Name}} {{.metric.Format .alone}} for your model, {{.metric.Format .team}} for the ensemble.")
+	Better      = hint("better", "The ensemble beats your model.")
+	Worse       = warning("worse", "The ensemble is worse than your model.")
+	CannotTell  = hint("cannot_tell", "It is not clear yet whether the ensemble beats your model.")
 	OnCentroids = hint("on_centroids", "{{list .members}} "+
 		"{{if .sent}}cannot be scored reliably on your rows, so the weights rest on centroids"+
 		"{{else}}can be scored only on centroids, which may mislead the weights{{end}}.")

@@ -80,7 +80,8 @@ var rules = map[string]map[string]rule{
 	"ml.NumberCard":        {"Error": digits(2), "Most": digits(2), "Min": digits(3), "Max": digits(3), "Typical": digits(3), "UsualGaps": ofAll},
 	"ml.Spread":            {"Base": digits(6), "Slope": digits(2), "Least": digits(2)}, // Base is made of three rounded numbers
 	"ml.Later":             {"Column": name, "Days": digits(2), "Until": inWeeks, "Accuracy": ofAll, "Error": digits(2), "Most": digits(2)},
-	"ml.Facts":             {"Always": label, "Fixed": digits(2), "GiveAway": name, "Alone": digits(2)},
+	"ml.Facts":             {"Always": label, "Fixed": digits(2), "GiveAway": name, "Alone": digits(2), "AUC": digits(2)},
+	"train.Calibration":    {"Even": ofAll, "Power": ofAll},
 	"ml.Spelling":          {"Target": name, "Classes": label},
 	"ml.Reliance":          {"Column": name, "Loss": digits(2)},
 	"ml.Rare":              {"Label": label, "Rows": ofAll, "Found": ofAll},
@@ -89,6 +90,7 @@ var rules = map[string]map[string]rule{
 	"team.Credit":          {"Right": digits(3), "Says": label, "Where": label},
 	"ml.Prediction":        {"Label": answer, "Probabilities": answer, "Number": answer, "Abstain": common},
 	"api.Gain":             {"Name": never, "Verdict": ofAll, "Rows": ofAll, "Alone": digits(2), "Together": digits(2)},
+	"api.Tested":           {"Metric": setting, "MetricAlone": digits(3), "MetricTogether": digits(3)},
 	"labels.Row":           {"Features": given, "Label": given},
 	"cluster.LabelsDigest": {"Rows": given, "Hash": digest, "Sequence": given},
 

@@ -63,6 +63,7 @@ type Evaluator struct {
 	votes        collect.Cache
 	rechecks     rechecks
 	last         atomic.Pointer[validation.Result]
+	lastScores   validation.LastScores
 
 	sample        []int                 // see sampleFor
 	sampleErr     error                 // why there is no sample, or none for further members
@@ -210,6 +211,7 @@ func (e *Evaluator) evaluateOnce(ctx context.Context, v *team.View) {
 		r.UseWeights(r.KeepWeights(v.Learned.Of))
 	}
 	e.last.Store(r)
+	e.lastScores = r.LastScores
 	weights := team.Weights{Weights: r.Weights, Fingerprint: v.Fingerprint}
 	e.team.Update(func(f *team.Facts) { f.Learned, f.OwnValidation, f.Weights = r.Learned, r.Own, weights })
 	e.updateResults(func(kept *results) {

@@ -43,6 +43,7 @@ func (e *Evaluator) gatherEvidence(ctx context.Context, v *team.View) (ev valida
 	ev.View, ev.FileResults, ev.FileSwaps = v, maps.Clone(e.results.Tests), maps.Clone(e.results.Swaps)
 	e.mu.Unlock()
 	ev.SendsRows = e.Sending.IsOn
+	ev.LastScores = e.lastScores
 	ev.HasCells = map[identity.ID]bool{}
 	for _, m := range v.Voters {
 		ev.HasCells[m.ID] = m.Profile != nil && m.LeakCheck.Passed && e.HeldOut.HasCellsOf(m)

@@ -39,6 +39,7 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 	result := e.resultFor(v)
 	result.Thresholds, _ = o.Threshold.For(v.Labels) // a round has the error as a note
 	board, finder, isOwn := result.NewLeaderboardBuilder(o.Method, o.For), &heldout.Finder{}, v.Schema == v.Self.Profile
+	board.IsPack = !isOwn
 	if isOwn { // false if the model is a saved ensemble (team.Packed), which has no training table to search
 		finder = e.HeldOut.NewFinder()
 	}

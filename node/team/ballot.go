@@ -10,7 +10,7 @@ func (m *Member) numberBallot(p *ml.Prediction) (vote.Ballot, error) {
 	predicted := p.Number * m.factor
 	clamped := m.Number.Clamp(predicted) // an external model may predict outside the range of its targets
 	b, err := vote.NewNumber(predicted, m.Number.ErrorBoundAt(clamped))
-	b.Number, b.OverallMargin = clamped, m.Number.Most
+	b.Number = clamped
 	if !m.builtIn {
 		b.Custom = true
 		b.Clipped = predicted - clamped
@@ -26,6 +26,8 @@ func (m *Member) classBallot(p *ml.Prediction) (vote.Ballot, error) {
 	case err != nil:
 	case !m.builtIn:
 		b.KeepAsGiven(p.Label, p.Probabilities, m.LabelIndexes)
+		b.ByThreshold = b.ByThreshold && !m.NoThreshold
+		b.Calibrated = m.calibrated(p)
 	case m.hasFewRows():
 		b.CapConfidence(m.Rows)
 	}

@@ -51,6 +51,9 @@ func (t *Team) SetCheckedFolds(folds string, check LeakCheck) {
 	t.changeCard(func(p *Profile) { p.Folds, p.LeakCheck = folds, check })
 }
 
+// SetCalibration publishes the calibration of this node's external model.
+func (t *Team) SetCalibration(c Calibration) { t.changeCard(func(p *Profile) { p.Calibration = c }) }
+
 // SetFacts publishes the diagnostics from cross-validation on this node's model card, redacted for privacy.
 func (t *Team) SetFacts(facts *ml.Facts) {
 	t.heldOutFacts.Store(facts)

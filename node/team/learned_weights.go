@@ -73,12 +73,12 @@ func (t LearnedWeights) Fitted(id identity.ID) float64 { return cmp.Or(t.Of[id],
 type OwnValidation struct {
 	api.Worth
 	Spread         ml.Spread                        `json:"spread,omitzero"`
-	FromGroupMeans bool                             `json:"blurred,omitempty"` // the test used cluster means, to keep the real rows private
 	Mismatches     map[identity.ID]compare.Mismatch `json:"doubts,omitempty"`
 	Fading         weight.Fading                    `json:"fading,omitzero"`
 	TableDoubt     TableDoubt                       `json:"table_doubt,omitempty"`
-	NoTeamVotes    bool                             `json:"-"` // no teammate has answered yet
-	Fingerprint    uint64                           `json:"-"` // View.Fingerprint at the test; 0 if it had no rows
+	RestsOnFewRows bool                             `json:"few_rows,omitempty"` // Worth.Tested could reveal single rows, so members don't get it
+	NoTeamVotes    bool                             `json:"-"`                  // no teammate has answered yet
+	Fingerprint    uint64                           `json:"-"`                  // View.Fingerprint at the test; 0 if it had no rows
 }
 
 // Credit is a model's score on a member's training rows. Their answers are known, so nobody has to label rows for it.
@@ -150,7 +150,8 @@ func (v *View) HasStandIn() bool { return !v.Self.HasFolds() && !v.Self.IsBuiltI
 // Formula returns the fitted parameters for combining this team's votes.
 func (v *View) Formula() weight.Formula {
 	f := weight.Formula{Labels: len(v.Labels), Power: v.Learned.Power, Skew: v.skew, Margin: v.Learned.Margin}
-	f.SelfWeight, f.Spread, f.FromGroupMeans = v.OwnValidation.SelfWeight, v.OwnValidation.Spread, v.OwnValidation.FromGroupMeans
+	f.SelfWeight = v.OwnValidation.SelfWeight
+	f.Spread = v.OwnValidation.Spread
 	f.Fading = v.OwnValidation.Fading
 	f.HasStandIn = v.HasStandIn()
 	f.IsFixed = v.IsFixed()

@@ -104,6 +104,8 @@ type Card struct {
 	KeepsTest bool   `json:"keeps_test,omitempty"` // the member owns a hidden test, and serves its leaderboard
 	HandsOut  string `json:"hands_out,omitempty"`  // hash of the training table that it gives to members (--hand-out)
 
+	Calibration Calibration `json:"calibration,omitzero"`
+
 	LeakCheck   LeakCheck `json:"leak_check,omitzero"`
 	LentAnswers int       `json:"lent_answers,omitempty"` // number of rows whose predictions it lends instead of its model
 	Edition     Edition   `json:"edition,omitzero"`

@@ -140,6 +140,12 @@ func (p *Profile) knowsPersons() bool {
 	return p.StatesPersons || p.Groups != nil && p.Groups.ByPersons
 }
 
+// HasOtherColumnsOfOurRows reports whether m was trained on this node's rows, and relies on a feature that they lack here.
+func (v *View) HasOtherColumnsOfOurRows(m *Member) bool {
+	hasOurRows := m.Match == OtherColumns || v.Self.RowIDs.Matches(m.RowIDs)
+	return hasOurRows && m.Lacks(v.Self.Names) != ""
+}
+
 // HasOurFolds reports whether m has out-of-fold predictions for this node's rows. m may be this node.
 func (m *Member) HasOurFolds() bool { return m.Match >= SameOrder && m.HasFolds() && !m.SplitsPersons }
 

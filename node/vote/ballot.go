@@ -37,8 +37,8 @@ func New(label int, probabilities []float64, accuracy float64, indexes []int, la
 	return b, nil
 }
 
-// KeepAsGiven marks a ballot as Custom, and detects a decision threshold. It also restores the exact probabilities, if New
-// rescaled them only for a rounding error. The arguments are those of New.
+// KeepAsGiven marks a ballot as Custom, and as ByThreshold if its label is not the most probable one. It also restores the
+// exact probabilities, if New rescaled them only for a rounding error. The arguments are those of New.
 func (b *Ballot) KeepAsGiven(label int, probabilities []float64, indexes []int) {
 	const roundingError = 1e-6 // of a sum of float32 values
 	b.Custom = true

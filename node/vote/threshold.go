@@ -7,6 +7,10 @@ import "slices"
 //
 // A ballot shows only that there is a threshold, not its value, so probabilities cannot be rescaled to a common one.
 func (r *Result) applyThresholds(ballots []Ballot) {
+	if IsSoleCustom(ballots) && !ballots[0].ByThreshold { // an SVM's class need not be its most probable one
+		r.Label = ballots[0].Label
+		r.setAgreement(ballots)
+	}
 	if !slices.ContainsFunc(ballots, func(b Ballot) bool { return b.ByThreshold }) {
 		return
 	}

@@ -8,13 +8,13 @@ import "slices"
 type Ballot struct {
 	Label         int       // index into the team's labels
 	Probabilities []float64 // one for each label; they add up to 1
+	Calibrated    []float64 // replaces Probabilities among several votes; may be nil: see ForPooling
 	Unseen        []int     // indexes of the labels that the member was not trained on
 
-	Number        float64 // the prediction in regression, as it counts among several votes: see Predicted
-	Clipped       float64 // what clamping at 0 took from the prediction of a Custom model; 0 or negative
-	Margin        float64 // half the width of the 90% prediction interval; 0 if unknown
-	OverallMargin float64 // the model's margin over all rows, whereas Margin may grow with the predicted number
-	ExtraMargin   float64 // added to the margin if the row is outside the member's training range
+	Number      float64 // the prediction in regression, as it counts among several votes: see Predicted
+	Clipped     float64 // what clamping at 0 took from the prediction of a Custom model; 0 or negative
+	Margin      float64 // half the width of the 90% prediction interval; 0 if unknown
+	ExtraMargin float64 // added to the margin if the row is outside the member's training range
 
 	Weight       float64 // relative weight, set by weight.Weigh; ignored by Majority
 	MissingShare float64 // total feature importance of the row's missing or unreadable values, from 0 to 1
@@ -34,7 +34,15 @@ type Ballot struct {
 	LacksFeature bool // in validation: the row lacks a feature of this node's table that the member uses
 
 	Custom      bool // the model is the user's, not a built-in one, so its output is reported unchanged
-	ByThreshold bool // Label is not the model's most probable class, as with a tuned decision threshold
+	ByThreshold bool // a tuned decision threshold chose Label, which is not the model's most probable class
+}
+
+// ForPooling returns the probabilities that count among several votes.
+func (b *Ballot) ForPooling() []float64 {
+	if b.Calibrated != nil {
+		return b.Calibrated
+	}
+	return b.Probabilities
 }
 
 // Predicted returns the model's own prediction in regression.
@@ -42,6 +50,14 @@ func (b *Ballot) Predicted() float64 { return b.Number + b.Clipped }
 
 // IsSoleCustom reports whether the only ballot is that of a Custom model. The result is then exactly that model's output.
 func IsSoleCustom(ballots []Ballot) bool { return len(ballots) == 1 && ballots[0].Custom }
+
+// Pooled returns the probabilities with which one of a row's ballots counts. Alone, a model gives its own.
+func Pooled(ballots []Ballot, i int) []float64 {
+	if len(ballots) == 1 {
+		return ballots[i].Probabilities
+	}
+	return ballots[i].ForPooling()
+}
 
 // WithoutAbstentions returns a copy of votes with only the ballots that were cast.
 func WithoutAbstentions(votes []Ballot) []Ballot {

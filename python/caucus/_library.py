@@ -79,6 +79,21 @@ def argmax_of(model: Any, probabilities: Any) -> list[Any] | None:
     return list(model.classes_[probabilities.argmax(axis=1)].tolist())
 
 
+def has_no_threshold(model: Any) -> bool:
+    """Return whether scikit-learn's code alone chooses the class, and without a decision threshold.
+
+    It can still differ from the most probable class: an SVC fits its probabilities apart from its decisions.
+    """
+    if _is_one_of(model, PIPELINE):
+        return has_no_threshold(model.steps[-1][1])
+    if not type(model).__module__.startswith("sklearn.") or "predict" in vars(model):
+        return False
+    if "Threshold" in type(model).__name__:
+        return False
+    inner = [vars(model).get(name) for name in ("best_estimator_", "final_estimator_", "estimator_", "estimator")]
+    return all(has_no_threshold(one) for one in inner if hasattr(one, "predict"))
+
+
 def _is_one_of(model: Any, classes: dict[str, str]) -> bool:
     """Return whether the model has exactly one of these classes, given by module, and no method of its own."""
     kind = type(model)

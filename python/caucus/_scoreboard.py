@@ -12,12 +12,13 @@ NEEDS_NEW_ROWS = {"too_good", "leak", "lacks_column", "other_values", "knows_par
 NEW_ROWS = "To evaluate on new rows: node.evaluate(X_new, y_new)"
 FOR_UNSCORED = {"send_rows", "ask_to_lend"}  # codes of advice
 GAINS_TITLE = "Each member on its own rows, as it reports:"
+ACRONYMS = {"AUC", "MAE", "RMSE"}
 # A notebook shows the columns of the terminal, and these optional ones, by their titles in the reply.
 TITLES = {"right, with decimal", "AUC", "weight"}
 LINE_LABELS = {"joint": "ensemble", "anyone": "ensemble (for anyone)", "mean": "unweighted mean"}
 # The columns of to_frame, by their keys in the reply.
 CLASSIFICATION_METRICS = {"accuracy": "accuracy", "low": "ci_low", "high": "ci_high"}
-CLASSIFICATION_METRICS |= {"auc": "auc", "log_loss": "log_loss"}
+CLASSIFICATION_METRICS |= {"auc": "auc", "log_loss": "log_loss", "balanced_accuracy": "balanced_accuracy"}
 REGRESSION_METRICS = {"error": "mae", "low": "ci_low", "high": "ci_high", "rmse": "rmse", "r2": "r2"}
 
 
@@ -39,7 +40,8 @@ class Scoreboard(dict[str, Any]):
     def gains_frame(self) -> Any:
         """Return the members' own reports as a DataFrame, indexed by name. It is empty if nobody reports.
 
-        "alone" and "together" are the accuracy or the MAE. They are NaN for a member that does not report.
+        "alone" and "together" are the accuracy or the MAE. "metric_alone" and "metric_together" are the figures that
+        decide the verdict, in the metric that "metric" names. All are NaN for a member that does not report.
         """
         import pandas
 
@@ -47,8 +49,10 @@ class Scoreboard(dict[str, Any]):
         for gain in self.get("gains", []):
             report = gain if "verdict" in gain else {"name": gain["name"], "rows": 0}
             lines.append({**report, "offline": gain.get("offline", False)})
-        frame = pandas.DataFrame(lines, columns=["name", "rows", "alone", "together", "verdict", "offline"])
-        return frame.set_index("name").astype({"alone": float, "together": float})
+        tested = ["metric_alone", "metric_together"]
+        columns = ["name", "rows", "alone", "together", "verdict", "offline", "metric", *tested]
+        frame = pandas.DataFrame(lines, columns=columns).set_index("name")
+        return frame.astype(dict.fromkeys(["alone", "together", *tested], float))
 
     def _shows_board(self) -> bool:
         """Return whether the team has a test, and that is not just the file of some teammate."""
@@ -93,7 +97,7 @@ class Scoreboard(dict[str, Any]):
         if self._shows_board() or "gains" not in self["cells"]:
             return []
         headings, *rows = self["cells"]["gains"]
-        return [[heading.lower().replace("mae", "MAE") for heading in headings], *rows]
+        return [[" ".join(x if x in ACRONYMS else x.lower() for x in heading.split()) for heading in headings], *rows]
 
     def __repr__(self) -> str:
         lines = _text_lines(self._table()) + self._sentences()
@@ -137,7 +141,7 @@ def _entries(board: dict[str, Any]) -> list[list[str]]:
 def _scores(reply: dict[str, Any]) -> list[dict[str, Any]]:
     """Return the figures of each ensemble, member and baseline, in the order of the leaderboard."""
     members = sorted(reply["members"] or [], key=lambda member: member.get("rank", len(reply["members"]) + 1))
-    measured = sum(member["counted"] > 0 for member in members)
+    measured = sum(member["counted"] > 0 and not member.get("offline") for member in members)
     lines = []
     for kind in "joint", "anyone":
         if measured > 1 and kind in reply:

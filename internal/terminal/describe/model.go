@@ -24,8 +24,14 @@ func baseline(c ml.Card) string {
 	if c.Number != nil {
 		text = "Baseline (always the median): " + MAE(c.Facts.Fixed)
 	}
-	if c.Facts.NoBetter {
+	const smallLead = 0.05 // in accuracy, which then does not show what the model is worth
+	switch f := c.Facts; {
+	case f.NoBetter && f.AUC > 0:
+		text += fmt.Sprintf(". The model is not clearly better: its AUC is %.2f", f.AUC)
+	case f.NoBetter:
 		text += ". The model is not clearly better"
+	case f.AUC > 0 && c.Accuracy < f.Fixed+smallLead:
+		text += fmt.Sprintf(". The model is better by AUC: %.2f against 0.5", f.AUC)
 	}
 	return "\n" + plain.Line(text) + "."
 }

@@ -15,6 +15,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/session"
 	"caucus/ml"
+	"caucus/ml/metric"
 	"caucus/node/api"
 	"caucus/node/team"
 	"caucus/node/vote/weight"
@@ -25,8 +26,8 @@ const (
 	gainTimeout = 2 * time.Second
 )
 
-// topicGain asks a member for its api.Gain. Only a user's request does, so an idle team sends nothing. An empty reply, or
-// the error of a release without the topic, means that the member does not report.
+// topicGain asks a member for its api.Gain. Only a user's request does, so an idle team sends nothing. An empty reply
+// means that the member does not report.
 var topicGain = cluster.Topic{Name: "gain", Request: cluster.SingleItem(api.SentNothing), Reply: countGains}
 
 func countGains(_ context.Context, body []byte) (string, int) {
@@ -71,7 +72,8 @@ func (g *gains) answer(ctx context.Context, _ identity.ID, _ []byte) ([]byte, er
 // own returns what this node reports, without its name. That is the zero value if it does not.
 func (g *gains) own(v *team.View) api.Gain {
 	w := v.OwnValidation.Worth
-	if !g.reports || v.Role == api.Student || w.Rows < max(weight.MinRows, v.Self.Least) {
+	hasFewRows := w.Rows < max(weight.MinRows, v.Self.Least) || v.OwnValidation.RestsOnFewRows
+	if !g.reports || v.Role == api.Student || hasFewRows {
 		return api.Gain{}
 	}
 	round := func(accuracy float64) float64 { return math.RoundToEven(100*accuracy) / 100 } // as note.Percent does
@@ -79,21 +81,8 @@ func (g *gains) own(v *team.View) api.Gain {
 		round = func(mae float64) float64 { return ml.RoundSignificant(mae, 2) }
 	}
 	own := api.Gain{Verdict: w.Verdict, Rows: w.Rows, Alone: round(w.Alone), Together: round(w.Together), Number: w.Number}
-	if own.Verdict != direction(own) {
-		own.Verdict = api.Unknown
-	}
+	own.Tested = api.Tested{Metric: w.Metric, MetricAlone: w.Metric.Round(w.MetricAlone), MetricTogether: w.Metric.Round(w.MetricTogether)}
 	return own
-}
-
-// direction returns the only verdict that the figures of g can support.
-func direction(g api.Gain) string {
-	switch {
-	case g.Alone == g.Together:
-		return api.Unknown
-	case (g.Together > g.Alone) != g.Number:
-		return api.Better
-	}
-	return api.Worse
 }
 
 // collect returns api.Evaluation.Gains. Students ask nobody, since their requests would pass the teacher's tunnel.
@@ -155,13 +144,18 @@ func decodeGain(reply []byte, isNumber bool) api.Gain {
 	if isNumber {
 		maxScore = maxMAE
 	}
-	hasScores := min(g.Alone, g.Together) >= 0 && max(g.Alone, g.Together) <= maxScore
+	scores := []float64{g.Alone, g.Together, g.MetricAlone, g.MetricTogether}
+	hasScores := slices.Min(scores) >= 0 && slices.Max(scores) <= maxScore
+	hasMetric := g.Metric.Name() != "" && g.Metric.IsError() == isNumber
 	hasRows := g.Rows >= weight.MinRows && g.Rows <= maxRows
-	hasVerdict := g.Verdict == api.Unknown || g.Verdict == direction(g)
-	if !hasScores || !hasRows || !hasVerdict {
+	gain := metric.Lead{Metric: g.Metric, Score: g.MetricTogether, Other: g.MetricAlone}.Gain()
+	hasVerdict := g.Verdict == api.Unknown || g.Verdict == api.Better && gain > 0 || g.Verdict == api.Worse && gain < 0
+	if !hasScores || !hasMetric || !hasRows || !hasVerdict {
 		return api.Gain{}
 	}
-	return api.Gain{Verdict: g.Verdict, Rows: g.Rows, Alone: g.Alone, Together: g.Together, Number: isNumber}
+	g.Name = ""
+	g.Offline = false
+	return g
 }
 
 // remember saves a member's report for the time when it is offline.

@@ -75,6 +75,7 @@ func (t *Test) viewOf(self *team.Member, predictionSets map[identity.ID]predicti
 		// A member publishes these fields some time after its model, so a saved card may or may not have them. Reset them, so
 		// that the score does not depend on when the member was asked.
 		card.Folds, card.Credit, card.LeakCheck = team.FoldsReady, nil, team.LeakCheck{}
+		card.Calibration = team.Calibration{}
 		profile := team.NewProfile(card, 0, self.Model)
 		if t.hasStaleDigests(self.Profile, profile) {
 			profile.Digest = self.Digest

@@ -12,7 +12,8 @@
 //  2. There is a quorum: more than half of the team has a positive gain that exceeds the member's. That may be
 //     counted with or without copies: in a class, all the honest members may have the same model.
 //
-// The quorum keeps one node's table from muting teammates whose populations merely differ from it.
+// Centroids can hide most of a sound model's gain. So on them alone, a member is spared if it predicts much like those who
+// beat it: see agreement.go. The quorum keeps one node's table from muting teammates whose populations merely differ from it.
 // docs/development/decisions/faults.md has the measurements.
 package audit
 
@@ -137,6 +138,9 @@ func (e Evidence) verdict(voter int) Verdict {
 			v.IsBeaten = true
 		}
 	}
+	if v.IsBeaten && isOnCentroids(audited, voter) && agrees(audited, witnesses, voter, isAhead) {
+		v.IsBeaten = false
+	}
 	ofModels, ofMembers := e.Seats.Share(isAhead)
 	v.HasQuorum = max(ofModels, ofMembers) > 0.5+vote.Epsilon
 	return v
@@ -168,28 +172,31 @@ func lossesOf(rows weight.ValidationSet, voter int, baseline []float64) []float6
 	losses := slices.Clone(baseline)
 	for k := range rows {
 		if b := &rows[k].Votes[voter]; b.Abstain == "" {
-			losses[k] = rows[k].Loss(b.Probabilities, b.Number)
+			losses[k] = rows[k].Loss(b.ForPooling(), b.Number)
 		}
 	}
 	return losses
 }
 
-// baselineLosses returns the losses of the best constant prediction: the class frequencies, or the median. The voter
-// must have voted on the first row.
-func baselineLosses(rows weight.ValidationSet, voter int) []float64 {
-	frequencies := make([]float64, len(rows[0].Votes[voter].Probabilities))
+// constantPrediction returns the best one: the class frequencies, or the median. The voter must have voted on the first row.
+func constantPrediction(rows weight.ValidationSet, voter int) (b vote.Ballot) {
+	b.Probabilities = make([]float64, len(rows[0].Votes[voter].Probabilities))
 	targets := make([]float64, len(rows))
 	for k, row := range rows {
 		targets[k] = row.Number
 		if row.Label >= 0 {
-			frequencies[row.Label] += 1 / float64(len(rows))
+			b.Probabilities[row.Label] += 1 / float64(len(rows))
 		}
 	}
 	slices.Sort(targets)
-	median := stat.Quantile(0.5, stat.Empirical, targets, nil)
-	losses := make([]float64, len(rows))
+	b.Number = stat.Quantile(0.5, stat.Empirical, targets, nil)
+	return b
+}
+
+func baselineLosses(rows weight.ValidationSet, voter int) []float64 {
+	constant, losses := constantPrediction(rows, voter), make([]float64, len(rows))
 	for k := range rows {
-		losses[k] = rows[k].Loss(frequencies, median)
+		losses[k] = rows[k].Loss(constant.Probabilities, constant.Number)
 	}
 	return losses
 }

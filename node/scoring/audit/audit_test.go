@@ -190,3 +190,37 @@ func TestLeakyVotesCountOnlyAgainstTheirOwnMember(t *testing.T) {
 		t.Errorf("with a memoriser in the quorum: muted %v", got)
 	}
 }
+
+func TestCentroidsAloneMuteNoMemberThatAgreesWithTheBetterOnes(t *testing.T) {
+	// A centroid shows little of its row, so that a bold model has a higher loss than the baseline.
+	onCentroids := func(confidence, sign float64) model {
+		return func(_ *rand.Rand, row weight.Row) vote.Ballot {
+			hint := float64(2*row.Label - 1)
+			if int(row.Number)%20 < 8 {
+				hint = -hint
+			}
+			p := 0.5 + sign*hint*(confidence-0.5)
+			return vote.Ballot{Label: int(2 * p), Probabilities: []float64{1 - p, p}, Origin: vote.Centroid}
+		}
+	}
+	cautious := onCentroids(0.6, 1)
+	weaker := func(random *rand.Rand, row weight.Row) vote.Ballot {
+		if random.IntN(10) == 0 {
+			return onCentroids(0.9, -1)(random, row)
+		}
+		return onCentroids(0.9, 1)(random, row)
+	}
+	onRows := model(weaker).with(func(b *vote.Ballot) { b.Origin = vote.NewRow })
+	for name, c := range map[string]struct {
+		member model
+		want   []int
+	}{
+		"a bold member is spared":            {weaker, nil},
+		"a swapped one is not":               {onCentroids(0.6, -1), []int{2}},
+		"nor the bold one, on the real rows": {onRows, []int{2}},
+	} {
+		if got := muted(evidence(1000, cautious, cautious, c.member)); !slices.Equal(got, c.want) {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}

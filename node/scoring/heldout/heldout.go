@@ -24,7 +24,6 @@ import (
 	"cmp"
 	"context"
 	"maps"
-	"math"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -161,6 +160,9 @@ func (h *Votes) receive(ctx context.Context) {
 	if given.Consecutive {
 		h.team.SetConsecutiveFolds()
 	}
+	if c := h.calibration(); c.IsValid() {
+		h.team.SetCalibration(c)
+	}
 	switch {
 	case given.Reported:
 		h.team.SetFolds(team.FoldsReported)
@@ -170,26 +172,6 @@ func (h *Votes) receive(ctx context.Context) {
 	default:
 		h.team.SetFolds(team.FoldsReady)
 	}
-}
-
-// loss returns team.LeakCheck.Loss. It is 0 for so few rows that it could reveal one.
-func (h *Votes) loss(votes byRow) float64 {
-	self := h.team.CurrentView().Self
-	if len(votes) < max(weight.MinRows, self.Least) {
-		return 0
-	}
-	sum := 0.0
-	for row, p := range votes {
-		if h.Table.Numbers != nil {
-			sum += math.Abs(p.Number - h.Table.Numbers[row])
-		} else if p.Label != ml.MatchLabel(self.Labels, self.Label(h.Table.TargetText(row))) {
-			sum++
-		}
-	}
-	if math.IsInf(sum, 0) { // JSON has no such number
-		return 0
-	}
-	return ml.RoundSignificant(sum/float64(len(votes)), 2)
 }
 
 // Rows returns the indexes of the rows that have an out-of-fold prediction, ordered by SortByKey. Call it only once the votes are

@@ -29,7 +29,7 @@ func TestHowOftenSomebodyIsCalledBest(t *testing.T) {
 				}
 				m.Add("yes", row(string(letters)))
 			}
-			if strings.Contains(m.Evaluation().Verdict, "is the best") {
+			if strings.Contains(m.Evaluation().Verdict, "has the best") {
 				called++
 			}
 		}

@@ -1,15 +1,17 @@
-// Package metrics scores votes against true targets, for each member and for the ensemble, and tests which differences are
-// significant. It stores running sums, not votes.
+// Package metrics scores votes against true targets, for each member and for the ensemble, and gives the verdicts on
+// them. Its memory has a limit, however many rows it gets.
 package metrics
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 
 	"gonum.org/v1/gonum/stat"
 
 	"caucus/ml"
+	"caucus/ml/metric"
 	"caucus/node/api"
 	"caucus/node/note"
 	"caucus/node/vote"
@@ -27,13 +29,19 @@ type Ensembles struct{ Joint, Anyone, Personal CombineFunc }
 
 // An Accumulator adds up scores row by row.
 type Accumulator struct {
-	Thresholds vote.Thresholds // if set, they choose the class wherever there are probabilities
+	Thresholds   vote.Thresholds // if set, they choose the class wherever there are probabilities
+	Metric       metric.Metric   // if set, it decides in place of the one that suits the votes
+	SkipsWithout bool            // leave out api.Score.Without, whose cost is quadratic in the members
+	Scope
 
 	classes   []string // empty for regression
 	ensembles Ensembles
 
 	members                       []*scorer
 	joint, anyone, personal, mean *scorer
+
+	targets  metric.Targets // of the rows in the sample; see maxKept
+	halvings int            // of the sample
 
 	rows, nobody int // number of rows, and of rows that no member got right
 	cases        int // number of independent samples: duplicates, or one person's rows, count as one; see caseSums
@@ -48,11 +56,14 @@ type Accumulator struct {
 // New returns an empty Accumulator for the named members. Pass no classes for regression.
 func New(members, classes []string, ensembles Ensembles) *Accumulator {
 	b := &Accumulator{classes: classes, ensembles: ensembles}
+	b.targets.IsNumber = len(classes) == 0
 	for _, name := range members {
-		b.members = append(b.members, newScorer(name, len(classes), allBins/len(members)))
+		b.members = append(b.members, &scorer{name: name})
 	}
-	b.joint, b.mean = newScorer("together", len(classes), allBins), newScorer(MeanName, len(classes), allBins)
-	b.anyone, b.personal = newScorer("together", len(classes), allBins), newScorer("together", 0, 0)
+	b.joint = &scorer{name: "together"}
+	b.anyone = &scorer{name: "together"}
+	b.personal = &scorer{name: "together"}
+	b.mean = &scorer{name: MeanName}
 	for range classes {
 		b.confusion = append(b.confusion, make([]int, len(classes)))
 		b.forAnyone = append(b.forAnyone, make([]int, len(classes)))
@@ -60,11 +71,29 @@ func New(members, classes []string, ensembles Ensembles) *Accumulator {
 	return b
 }
 
+// lines returns the scorers that are in use.
+func (b *Accumulator) lines() []*scorer {
+	if b.ensembles.Anyone == nil {
+		return slices.Concat(b.members, []*scorer{b.joint, b.mean})
+	}
+	return slices.Concat(b.members, []*scorer{b.joint, b.mean, b.anyone, b.personal})
+}
+
+// HasScored reports whether a vote of the member with this index was scored.
+func (b *Accumulator) HasScored(member int) bool { return b.members[member].rows > 0 }
+
 // A truth is the true target of a row.
 type truth struct {
 	label  int // index in classes; len(classes) for an unknown label; -1 for regression
 	number float64
 	caseID int
+}
+
+func (t truth) value() float64 {
+	if t.label < 0 {
+		return t.number
+	}
+	return float64(t.label)
 }
 
 // loss returns the absolute error of a number, or the 0/1 loss of a label.
@@ -112,13 +141,10 @@ func (b *Accumulator) AddDependent(answer string, votes []vote.Ballot) {
 		return
 	}
 	b.addEnsembles(actual, votes)
-	b.addWithout(actual, votes, len(voters))
-	for _, m := range voters {
-		m.compareLast(b.joint)
-		for _, other := range voters {
-			m.compareLast(other)
-		}
+	if !b.SkipsWithout {
+		b.addWithout(actual, votes, len(voters))
 	}
+	b.keep(actual)
 	b.nobody += indicator(actual.label >= 0 && !slices.ContainsFunc(voters, func(m *scorer) bool { return m.last == 0 }))
 }
 
@@ -162,8 +188,6 @@ func (b *Accumulator) addEnsembles(actual truth, votes []vote.Ballot) {
 			b.forAnyone[actual.label][b.choose(anyone.Label, anyone.Shares)]++
 		}
 		add(b.personal, b.ensembles.Personal(votes))
-		b.anyone.compareLast(b.joint)
-		b.personal.compareLast(b.joint)
 	}
 	if actual.label < 0 {
 		b.numbers = append(b.numbers, actual.number)
@@ -214,26 +238,32 @@ func plainMean(votes []vote.Ballot, labels int) vote.Result {
 // Evaluation returns the scores on all rows so far, with the members in the order passed to New. It has no notes on rare
 // labels: those need each member's weight (Score.Counts), so the caller sets the weights and then calls Rare.
 func (b *Accumulator) Evaluation() api.Evaluation {
-	e := api.Evaluation{Rows: b.rows, Joint: b.score(b.joint), Always: b.constantBaseline(), Nobody: b.nobody, Classes: b.classes, Confusion: b.confusion}
-	ranked, voters := b.ranked(), 0
+	j := b.newJudge()
+	e := api.Evaluation{Rows: b.rows, Metric: j.metric, Nobody: b.nobody, Classes: b.classes, Confusion: b.confusion}
+	e.Joint = b.score(b.joint, j.metric)
+	e.Always = b.constantBaseline()
+	if j.metric == metric.BalancedAccuracy {
+		e.Always.Balanced = new(1 / float64(len(b.ClassRows())))
+	}
+	voters := 0
 	for _, m := range b.members {
 		voters += indicator(m.rows > 0)
 	}
 	for _, m := range b.members {
-		s := b.score(m)
-		s.Rank = 1 + slices.Index(ranked, m)
+		s := b.score(m, j.metric)
+		s.Rank = 1 + slices.Index(j.ranked, m)
 		if without := m.withoutLoss / m.withoutRows; voters > 1 && s.Number != nil && m.withoutRows > 0 {
 			s.Number.Without = &without
-		} else if voters > 1 && len(b.classes) > 0 {
+		} else if voters > 1 && len(b.classes) > 0 && m.withoutRows > 0 {
 			s.Without = new(1 - without)
 		}
 		e.Members = append(e.Members, s)
 	}
 	if voters > 1 {
-		e.Mean = new(b.score(b.mean))
+		e.Mean = new(b.score(b.mean, j.metric))
 	}
-	if b.anyone.rows > 0 && b.matters(b.anyone.mean()-b.joint.mean()) {
-		e.Anyone = new(b.score(b.anyone))
+	if j.showsAnyone() {
+		e.Anyone = new(b.score(b.anyone, j.metric))
 	}
 	if b.anyone.rows > 0 && !slices.EqualFunc(b.forAnyone, b.confusion, slices.Equal) {
 		e.ConfusionAnyone = b.forAnyone
@@ -243,9 +273,9 @@ func (b *Accumulator) Evaluation() api.Evaluation {
 			e.Sure = append(e.Sure, api.Sure{Share: s.Share / n, Accuracy: s.Accuracy / n, Rows: s.Rows})
 		}
 	}
-	verdict := slices.Concat(b.baselineVerdict(e), b.verdict(ranked))
-	if b.Thresholds != nil { // a verdict by accuracy would favour whoever flags the fewest rows
-		verdict = note.List{note.Threshold.With()}
+	verdict := j.verdict()
+	if b.Thresholds != nil {
+		verdict = append(verdict, note.Threshold.With())
 	}
 	notes := b.notes()
 	e.Verdict = verdict.Join()
@@ -255,15 +285,24 @@ func (b *Accumulator) Evaluation() api.Evaluation {
 	return e
 }
 
+// ClassRows returns the number of rows of each class that has some, the largest first.
+func (b *Accumulator) ClassRows() []int {
+	counts := map[float64]int{}
+	for i := 0; i < len(b.targets.Values) && !b.targets.IsNumber; i++ {
+		counts[b.targets.Values[i]]++
+	}
+	return slices.SortedFunc(maps.Values(counts), func(a, b int) int { return b - a })
+}
+
 // constantBaseline scores the best constant prediction: the most common label, or the median.
 func (b *Accumulator) constantBaseline() api.Score {
 	if b.numbers != nil {
 		median := stat.Quantile(0.5, stat.Empirical, slices.Sorted(slices.Values(b.numbers)), nil)
-		p := newScorer("always "+ml.Thousands(ml.Round(median, cmp.Or(b.joint.mean(), median)/10)), 0, 0)
+		p := &scorer{name: "always " + ml.Thousands(ml.Round(median, cmp.Or(b.joint.mean(), median)/10))}
 		for i, x := range b.numbers {
 			p.add(truth{-1, x, i}, 0, median, nil)
 		}
-		return b.score(p)
+		return b.score(p, metric.RMSE)
 	}
 	s := api.Score{Counted: int(b.joint.rows)}
 	for l, label := range b.classes {

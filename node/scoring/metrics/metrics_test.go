@@ -42,12 +42,12 @@ func TestVerdictNamesSignificantlyBestMember(t *testing.T) {
 		rows map[string]int
 		want string
 	}{
-		{"each knows something else", map[string]int{"rrw": 20, "rwr": 20, "wrr": 20}, "No member is significantly better than all others. The ensemble beats every member."},
-		{"a few rows", map[string]int{"rrw": 2, "rwr": 2, "wrr": 2}, "No member is significantly better than all others."},
-		{"red wine, majority", map[string]int{"rrr": 972, "wrw": 100, "rwr": 53, "www": 474}, "ben is the best member. ben alone beats the ensemble."},
-		{"red wine, learnt weights", map[string]int{"rrr": 1067, "wrw": 5, "rwr": 6, "www": 521}, "No member is significantly better than all others."},
-		{"cy was lucky on a few rows", map[string]int{"rrr": 5, "rr-": 90, "rw-": 20, "ww-": 30}, "ana is the best member."},
-		{"ana has no votes", map[string]int{"-rr": 50, "-wr": 20}, "cy is the best member."},
+		{"each knows something else", map[string]int{"rrw": 20, "rwr": 20, "wrr": 20}, "No member has a significantly better accuracy than all others. The ensemble beats every member."},
+		{"a few rows", map[string]int{"rrw": 2, "rwr": 2, "wrr": 2}, "No member has a significantly better accuracy than all others."},
+		{"red wine, majority", map[string]int{"rrr": 972, "wrw": 100, "rwr": 53, "www": 474}, "ben has the best accuracy. ben alone beats the ensemble."},
+		{"red wine, learnt weights", map[string]int{"rrr": 1067, "wrw": 5, "rwr": 6, "www": 521}, "No member has a significantly better accuracy than all others."},
+		{"cy was lucky on a few rows", map[string]int{"rrr": 5, "rr-": 90, "rw-": 20, "ww-": 30}, "ana has the best accuracy."},
+		{"ana has no votes", map[string]int{"-rr": 50, "-wr": 20}, "cy has the best accuracy."},
 		{"the others are silent", map[string]int{"-w-": 100}, "All these rows have the same target value, so the scores say little."},
 		{"nobody has votes", map[string]int{"---": 100}, "Nothing was evaluated."},
 		{"nothing", nil, "Nothing was evaluated."},
@@ -144,7 +144,7 @@ func TestRegressionMAEAndVerdict(t *testing.T) {
 	}
 	e := m.Evaluation()
 	got := fmt.Sprint(e.Joint.Number.Error, e.Mean.Number.Error, *e.Members[0].Number.Without, " ", e.Always.Name, " ", e.Verdict)
-	if got != "10 4 2 always 50.0 ben is the best member. ben alone beats the ensemble." {
+	if got != "10 4 2 always 50.0 ben has the best RMSE. ben alone beats the ensemble." {
 		t.Errorf("got %s", got)
 	}
 }
@@ -152,8 +152,8 @@ func TestRegressionMAEAndVerdict(t *testing.T) {
 func TestVerdictAdvisesForAnyoneIfMoreAccurate(t *testing.T) {
 	own := func(votes []vote.Ballot) vote.Result { return majority.Joint(votes[:1]) }
 	for letters, want := range map[string]string{
-		"wrr": "No member is significantly better than all others. ben alone beats the ensemble. With votes weighted for anyone's rows, the ensemble has an accuracy of 100% here. For anyone's rows: --for anyone",
-		"rww": "ana is the best member.",
+		"wrr": "No member has a significantly better accuracy than all others. ben alone beats the ensemble. With votes weighted for anyone's rows, the ensemble's accuracy is 100.0% here. For anyone's rows: --for anyone",
+		"rww": "ana has the best accuracy.",
 	} {
 		m := metrics.New(members, []string{"yes", "no"}, metrics.Ensembles{Joint: own, Personal: own, Anyone: majority.Joint})
 		for range 200 {

@@ -6,6 +6,7 @@ import (
 	"gonum.org/v1/gonum/floats"
 
 	"caucus/ml"
+	"caucus/ml/metric"
 	"caucus/node/api"
 )
 
@@ -19,15 +20,18 @@ type scorer struct {
 	last                float64  // loss on the last row added
 	center, spread      float64  // mean and total sum of squares of the true values, for R²
 	cases               caseSums // losses summed per cluster of dependent rows, for designEffect
-	probabilities       probabilityScores
-	pairs               map[*scorer]*pairedTest
+	logLoss, logRows    float64  // sum of the log losses, and the number of rows with probabilities
+
+	hasLast           bool // it has predicted the latest row, as follows
+	lastValue         float64
+	lastProbabilities []float64
+	kept              metric.Predictions // for the rows of Accumulator.targets
 
 	withoutRows, withoutLoss float64 // row count and total loss of the ensemble prediction without this member
 }
 
-func newScorer(name string, labels, bins int) *scorer {
-	return &scorer{name: name, probabilities: newProbabilityScores(labels, bins), pairs: map[*scorer]*pairedTest{}}
-}
+// minProbability keeps the log loss finite after a confident mistake.
+const minProbability = 1e-15
 
 // add counts one prediction. probabilities may be nil.
 func (p *scorer) add(actual truth, label int, number float64, probabilities []float64) {
@@ -39,50 +43,43 @@ func (p *scorer) add(actual truth, label int, number float64, probabilities []fl
 	far := actual.number - p.center // Welford's algorithm, which is stable for large numbers that differ little
 	p.center += far / p.rows
 	p.spread += far * (actual.number - p.center)
-	if actual.label >= 0 && probabilities != nil {
-		p.probabilities.add(actual.label, probabilities)
+
+	p.hasLast = true
+	if actual.label < 0 {
+		p.lastValue = number
+		return
+	}
+	p.lastValue = float64(label)
+	p.lastProbabilities = probabilities
+	if probabilities != nil {
+		given := minProbability
+		if actual.label < len(probabilities) {
+			given = max(given, probabilities[actual.label])
+		}
+		p.logRows++
+		p.logLoss -= math.Log(given)
+	}
+}
+
+// keepLast adds the latest row to p.kept, also if p has not predicted it.
+func (p *scorer) keepLast() {
+	if p.hasLast {
+		p.kept.Add(p.lastValue, p.lastProbabilities)
+	} else {
+		p.kept.Add(math.NaN(), nil)
 	}
 }
 
 // mean returns the mean loss: the mean absolute error, or the error rate for labels.
 func (p *scorer) mean() float64 { return p.loss / p.rows }
 
-// A pairedTest compares the losses of two scorers on the rows that both have answered.
-type pairedTest struct {
-	rows, gains float64
-	cases       caseSums // loss differences, summed per cluster of dependent rows
-}
-
-// compareLast adds the latest row's losses to the paired test of the two scorers. Both must have answered that row.
-func (p *scorer) compareLast(other *scorer) {
-	if p.pairs[other] == nil {
-		p.pairs[other] = &pairedTest{}
-	}
-	d, gain := p.pairs[other], other.last-p.last
-	d.rows++
-	d.gains += gain
-	d.cases.add(p.cases.id, gain)
-}
-
-// gain returns how much lower p's loss is than other's, on average.
-func (p *scorer) gain(other *scorer) float64 { return p.pairs[other].gains / p.pairs[other].rows }
-
-// lead returns by how many standard errors p is better than the other scorer, on the rows that both have answered. Related rows,
-// such as one person's, count as one observation (cluster-robust errors). For labels, this is McNemar's test.
-func (p *scorer) lead(other *scorer) float64 {
-	d := p.pairs[other]
-	if d == nil || d.cases.squares <= 0 {
-		return 0
-	}
-	return d.gains / math.Sqrt(d.cases.squares)
-}
-
-func (b *Accumulator) score(p *scorer) api.Score {
+// score returns the figures of one line. deciding is the metric that decides between the lines.
+func (b *Accumulator) score(p *scorer, deciding metric.Metric) api.Score {
 	s := api.Score{Name: p.name, Counted: int(p.rows)}
 	effect := p.designEffect()
 	if len(b.classes) > 0 {
 		s.Correct = int(p.rows - p.loss)
-		p.probabilities.addTo(&s, effect)
+		b.addClassMetrics(&s, p, deciding)
 		return withAccuracy(s, effect)
 	}
 	if p.rows == 0 {
@@ -95,6 +92,25 @@ func (b *Accumulator) score(p *scorer) api.Score {
 		s.Number.R2 = 1 - p.squares/p.spread
 	}
 	return s
+}
+
+// addClassMetrics sets the AUC, the log loss and the balanced accuracy, where they apply.
+func (b *Accumulator) addClassMetrics(s *api.Score, p *scorer, deciding metric.Metric) {
+	if p.logRows > 0 {
+		s.LogLoss = new(p.logLoss / p.logRows)
+	}
+	if auc := metric.AUC.Score(b.targets, p.kept); !math.IsNaN(auc) {
+		s.AUC = &auc
+	}
+	if s.AUC != nil && len(b.classes) == 2 {
+		s.AUCRange = p.aucRange(b.targets, *s.AUC)
+	}
+	if deciding != metric.BalancedAccuracy {
+		return
+	}
+	if balanced := deciding.Score(b.targets, p.kept); !math.IsNaN(balanced) {
+		s.Balanced = &balanced
+	}
 }
 
 // withAccuracy returns s with its accuracy and the 95 % confidence interval.

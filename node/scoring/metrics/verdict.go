@@ -2,183 +2,211 @@ package metrics
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 
 	"caucus/internal/advice"
-	"caucus/internal/phrase"
-	"caucus/ml"
+	"caucus/ml/metric"
 	"caucus/node/api"
 	"caucus/node/note"
 )
 
 const (
-	minDifference = 0.02 // a difference in fewer than 2 of 100 rows matters to nobody
-	zSignificant  = 2    // standard errors for a significant difference
+	// The ensemble is called better or worse than a member from a lead of so many standard errors. It usually is better, so
+	// that takes less evidence, except in regression, where a few rows can decide. docs/development/decisions/diagnostics.md
+	// has the measurements.
+	betterZ = 1.2
+	worseZ  = 2.5
 
-	// Calling the best member better than the ensemble takes more standard errors, since the best of several is often just
-	// lucky. In a simulation with 3 equal members, the false positive rate was 6 % at z = 2, and 1.4 % at z = 2.5.
-	zBestAlone = 2.5
-
-	// A member is ranked only if it answered this share of the rows. Otherwise it may have skipped the hard ones.
-	minAnswered = 0.9
-
-	// With fewer rows, even a perfect model may fail to beat the baseline clearly.
-	minBaselineRows = 20
+	minVerdictRows = 20   // with fewer rows, even a perfect model may fail a test
+	minAnswered    = 0.9  // a member with a smaller share of the rows is not ranked, since it may have skipped the hard ones
+	minDifference  = 0.02 // an accuracy or a share of the weight that differs by less is not worth a line
 )
 
-// ranked returns the members that can be compared, the best first.
-func (b *Accumulator) ranked() []*scorer {
-	ranked := slices.DeleteFunc(slices.Clone(b.members), func(m *scorer) bool { return m.rows == 0 || m.rows < minAnswered*b.joint.rows })
-	slices.SortStableFunc(ranked, func(x, y *scorer) int { return cmp.Compare(y.gain(b.joint), x.gain(b.joint)) })
-	return ranked
+// Scope says what the scores can support a verdict on. The zero value is for a whole team of other people's models.
+type Scope struct {
+	HasOwnModel bool // the first member is the user's model
+	IsPartial   bool // a member that has weight in the ensemble was not scored
+	HasAbsent   bool // a member is offline
 }
 
-// matters reports whether a difference from the ensemble prediction's mean loss is large enough to show.
-func (b *Accumulator) matters(difference float64) bool {
-	if len(b.classes) == 0 {
-		return math.Abs(difference) > minDifference*b.joint.mean()
+// A judge gives every verdict on an Accumulator's lines, by one metric.
+type judge struct {
+	*Accumulator
+	metric metric.Metric
+	ranked []*scorer // the members that can be compared, the best first
+}
+
+func (b *Accumulator) newJudge() judge {
+	j := judge{Accumulator: b}
+	var predictions []metric.Predictions
+	for _, m := range b.members {
+		if m.rows > 0 && m.rows >= minAnswered*b.joint.rows {
+			j.ranked = append(j.ranked, m)
+			predictions = append(predictions, m.kept)
+		}
 	}
-	return math.Abs(difference) > minDifference
+	j.metric = cmp.Or(b.Metric, metric.For(b.targets, predictions...))
+	if j.metric == metric.BalancedAccuracy && len(b.ClassRows()) < 2 {
+		j.metric = metric.Accuracy
+	}
+	gains := map[*scorer]float64{} // over the ensemble, which has predicted each member's rows
+	for _, m := range j.ranked {
+		gains[m] = j.lead(m, b.joint).Gain()
+	}
+	slices.SortStableFunc(j.ranked, func(x, y *scorer) int {
+		return cmp.Or(cmp.Compare(gains[y], gains[x]), cmp.Compare(x.mean(), y.mean()))
+	})
+	return j
 }
 
-// verdict says which member is best, and whether the ensemble is significantly better or worse. A lone member gets none.
-func (b *Accumulator) verdict(ranked []*scorer) note.List {
+func (j judge) lead(a, b *scorer) metric.Lead { return j.metric.Compare(j.targets, a.kept, b.kept) }
+
+// ensembleAgainst returns api.Better, api.Worse or api.Unknown for the ensemble against a member.
+func (j judge) ensembleAgainst(member *scorer) string {
+	switch lead := j.lead(j.joint, member); {
+	case member.rows < minVerdictRows || !lead.Matters():
+		return api.Unknown
+	case lead.IsSignificant(), lead.Z > betterZ && !j.targets.IsNumber:
+		return api.Better
+	case lead.Z < -worseZ:
+		return api.Worse
+	}
+	return api.Unknown
+}
+
+// canJudgeOwn reports whether the user's model can be compared with the whole ensemble.
+func (j judge) canJudgeOwn() bool {
+	hasTeammate := slices.ContainsFunc(j.members[1:], func(m *scorer) bool { return m.rows >= minVerdictRows })
+	return j.HasOwnModel && !j.IsPartial && hasTeammate && slices.Contains(j.ranked, j.members[0])
+}
+
+// Worth returns the verdict on the ensemble against the user's model, with the figures that the leaderboard has for the
+// two. ok is false if they cannot be compared.
+func (b *Accumulator) Worth() (w api.Worth, ok bool) {
+	j := b.newJudge()
+	if !j.canJudgeOwn() {
+		return w, false
+	}
+	own, anyone := b.members[0], b.joint
+	if b.anyone.rows > 0 {
+		anyone = b.anyone
+	}
+	w = api.Worth{Verdict: j.ensembleAgainst(own), Rows: int(b.joint.rows), Number: b.targets.IsNumber}
+	w.Alone = b.accuracyOrMAE(own)
+	w.Together = b.accuracyOrMAE(b.joint)
+	w.Anyone = b.accuracyOrMAE(anyone)
+	w.Metric = j.metric
+	w.MetricAlone = j.metric.Score(b.targets, own.kept)
+	w.MetricTogether = j.metric.Score(b.targets, b.joint.kept)
+	both := w.MetricAlone + w.MetricTogether
+	return w, !math.IsNaN(both) && !math.IsInf(both, 0)
+}
+
+func (b *Accumulator) accuracyOrMAE(p *scorer) float64 {
+	if b.targets.IsNumber {
+		return p.mean()
+	}
+	return (p.rows - p.loss) / p.rows
+}
+
+// OnOwnModel has the sentence for each api.Worth.Verdict.
+var OnOwnModel = map[string]*note.Kind{api.Better: note.Better, api.Worse: note.Worse, api.Unknown: note.CannotTell}
+
+// verdict says whether any model is useful, which member is best, and whether the ensemble helps.
+func (j judge) verdict() note.List {
 	switch {
-	case 2*b.unknown > b.rows:
+	case 2*j.unknown > j.rows:
 		return note.List{note.WrongColumn.With()}
-	case b.joint.rows == 0:
+	case j.joint.rows == 0:
 		return note.List{note.Nothing.With()}
-	case len(b.classes) > 0 && b.constantBaseline().Accuracy == 1 && len(ranked) < 2:
+	case len(j.ClassRows()) == 1 && len(j.ranked) < 2:
 		return note.List{note.OneAnswer.With()}
-	case len(ranked) < 2:
-		return b.adviseChoice()
+	case j.isUseless():
+		return slices.Concat(note.List{note.NoBetter.With()}, j.onBestMember(), j.onEnsemble(), j.adviseChoice())
 	}
-	best := ranked[0]
-	found := note.List{note.Best.With("member", best.name)}
-	if slices.ContainsFunc(ranked[1:], func(m *scorer) bool { return best.lead(m) <= zSignificant }) {
-		found[0] = note.NoBest.With()
-	}
-	if !slices.ContainsFunc(ranked, func(m *scorer) bool { return m.lead(b.joint) >= -zSignificant }) {
-		found = append(found, note.TeamIsBest.With())
-	} else if best.lead(b.joint) > zBestAlone {
-		found = append(found, note.AloneIsBest.With("member", best.name))
-	}
-	return append(found, b.adviseChoice()...)
+	return slices.Concat(j.onBestMember(), j.onEnsemble(), j.adviseChoice())
 }
 
-// baselineVerdict says if no member or ensemble is clearly better than the baseline. The AUC and R² count too, since a
-// rare class or a weak signal hardly shows in the accuracy or the MAE. It uses only figures that the leaderboard shows:
-// a paired test could reveal a small count of the confusion matrix.
-func (b *Accumulator) baselineVerdict(e api.Evaluation) note.List {
-	isNumber := e.Always.Number != nil
-	isConstant := e.Always.Accuracy == 1 || isNumber && e.Always.Number.Error == 0
-	if e.Joint.Counted < minBaselineRows || isConstant || 2*b.unknown > b.rows {
-		return nil
+// isUseless reports whether no member or ensemble is clearly better than the baseline, on rows that could show that.
+func (j judge) isUseless() bool {
+	if j.joint.rows < minVerdictRows || slices.Min(j.targets.Values) == slices.Max(j.targets.Values) {
+		return false
 	}
-	if e.Joint.AUCRange != nil && e.Joint.AUCRange[0] > 0.5 {
-		return nil
-	}
-	scores := append(slices.Clone(e.Members), e.Joint)
-	for _, optional := range []*api.Score{e.Anyone, e.Mean} {
-		if optional != nil {
-			scores = append(scores, *optional)
-		}
-	}
-	beatsBaseline := func(s api.Score) bool {
-		if s.Number == nil || !isNumber {
-			return s.Low > e.Always.Accuracy
-		}
-		// Rows × R² is at most the squared z-score of the correlation between predictions and targets.
-		isCorrelated := float64(s.Counted)*s.Number.R2 > zSignificant*zSignificant
-		return isCorrelated || s.Number.High < e.Always.Number.Error
-	}
-	if slices.ContainsFunc(scores, beatsBaseline) {
-		return nil
-	}
-	return note.List{note.NoBetter.With()}
+	return !slices.ContainsFunc(j.lines(), func(p *scorer) bool {
+		return metric.OverBaseline(j.targets, p.kept).IsSignificant()
+	})
 }
 
-// adviseChoice recommends --for me or --for anyone if that scores significantly better on these rows.
-func (b *Accumulator) adviseChoice() note.List {
-	audience, ensemble := api.ForMe, b.personal
-	if b.anyone.loss < b.personal.loss {
-		audience, ensemble = api.ForAnyone, b.anyone
-	}
-	if ensemble.lead(b.joint) <= zSignificant || ensemble.gain(b.joint) <= minDifference*ensemble.mean() {
+func (j judge) onBestMember() note.List {
+	if len(j.ranked) < 2 || j.HasAbsent {
 		return nil
 	}
-	score := ensemble.mean()
-	if len(b.classes) > 0 {
-		score = 1 - score
+	best := j.ranked[0]
+	isClose := func(m *scorer) bool {
+		lead := j.lead(best, m)
+		return !lead.IsSignificant() || !lead.Matters()
 	}
-	fix := advice.ForMe
-	if audience == api.ForAnyone {
-		fix = advice.ForAnyone
+	if slices.ContainsFunc(j.ranked[1:], isClose) {
+		return note.List{note.NoBest.With("metric", j.metric)}
 	}
-	return note.List{note.ChooseFor.With("for", audience, "number", len(b.classes) == 0, "score", score).WithFix(fix)}
+	return note.List{note.Best.With("member", best.name, "metric", j.metric)}
 }
 
-// Rare reports the ensemble prediction's true and false positives for rare labels, which accuracy hides. For privacy, the
-// sentences give no row count below minRows.
-func Rare(e api.Evaluation, minRows int) (found note.List) {
-	for l, label := range e.Classes {
-		rows, right, falseAlarms := countsOf(e.Confusion, l)
-		switch {
-		case rows == 0 || 2*rows*len(e.Classes) >= e.Joint.Counted || len(found) == ml.MaxNamedColumns:
-		case rows < minRows:
-			found = append(found, note.TooRare.With("label", label, "least", minRows))
-		default:
-			values := []any{"label", label, "rows", rows, "found", right, "false_alarms", falseAlarms, "least", minRows}
-			if known, anyone, alarms := countsOf(e.ConfusionAnyone, l); known > 0 && anyone != right {
-				values = append(values, "anyone", true, "found_anyone", anyone, "false_alarms_anyone", alarms)
-			}
-			if names := unmeasuredVoters(e); names != nil {
-				values = append(values, "without", phrase.NamesAnd(names))
-			}
-			found = append(found, note.RareLabel.With(values...))
+// onEnsemble compares the ensemble with every member, and else with the user's model. So the sentences cannot disagree.
+func (j judge) onEnsemble() (found note.List) {
+	if j.IsPartial {
+		return nil
+	}
+	verdicts := map[string][]*scorer{}
+	for _, m := range j.ranked {
+		verdict := j.ensembleAgainst(m)
+		verdicts[verdict] = append(verdicts[verdict], m)
+	}
+	if len(j.ranked) > 1 && len(verdicts[api.Better]) == len(j.ranked) && !j.HasAbsent {
+		return note.List{note.TeamIsBest.With()}
+	}
+	if beating := verdicts[api.Worse]; beating != nil {
+		found = append(found, note.AloneIsBest.With("member", beating[0].name))
+		if beating[0] == j.members[0] {
+			return found
 		}
+	}
+	if j.canJudgeOwn() {
+		found = append(found, OnOwnModel[j.ensembleAgainst(j.members[0])].With())
 	}
 	return found
 }
 
-// MergeRare returns one note for the findings of Rare.
-func MergeRare(found note.List) note.List {
-	if len(found) < 2 {
-		return found
+// showsAnyone reports whether the ensemble without self weight needs a line of its own.
+func (j judge) showsAnyone() bool {
+	if j.anyone.rows == 0 {
+		return false
 	}
-	var labels, recalls []string
-	for _, n := range found {
-		labels = append(labels, fmt.Sprint(n.Values["label"]))
-		recalls = append(recalls, fmt.Sprint(n.Values["found"], " of ", n.Values["rows"]))
+	shown := minDifference
+	if j.targets.IsNumber {
+		shown *= j.joint.mean()
 	}
-	return note.List{note.RareLabels.With("labels", labels, "recalls", recalls, "without", found[0].Values["without"])}
+	return math.Abs(j.anyone.mean()-j.joint.mean()) > shown || j.isClearlyBetter(j.anyone)
 }
 
-// countsOf returns a label's number of rows, true positives and false positives.
-func countsOf(confusion [][]int, label int) (rows, found, falseAlarms int) {
-	for right, counts := range confusion {
-		for predicted, n := range counts {
-			if right == label {
-				rows += n
-			}
-			if predicted == label && right == label {
-				found += n
-			} else if predicted == label {
-				falseAlarms += n
-			}
-		}
-	}
-	return rows, found, falseAlarms
+func (j judge) isClearlyBetter(ensemble *scorer) bool {
+	lead := j.lead(ensemble, j.joint)
+	return lead.IsSignificant() && lead.Matters()
 }
 
-// unmeasuredVoters names the members that influence the ensemble's predictions in normal use, but had no vote scored in e.
-func unmeasuredVoters(e api.Evaluation) (names []string) {
-	for _, s := range e.Members {
-		if s.Counted == 0 && (s.Counts >= minDifference || s.CountsAnyone != nil && *s.CountsAnyone >= minDifference) {
-			names = append(names, s.Name)
-		}
+// adviseChoice recommends --for me or --for anyone if that scores significantly better on these rows.
+func (j judge) adviseChoice() note.List {
+	if j.anyone.rows == 0 {
+		return nil
 	}
-	return names
+	audience, ensemble, fix := api.ForAnyone, j.anyone, advice.ForAnyone
+	if j.lead(j.personal, j.anyone).Gain() > 0 {
+		audience, ensemble, fix = api.ForMe, j.personal, advice.ForMe
+	}
+	if !j.isClearlyBetter(ensemble) {
+		return nil
+	}
+	score := j.metric.Score(j.targets, ensemble.kept)
+	return note.List{note.ChooseFor.With("for", audience, "metric", j.metric, "score", score).WithFix(fix)}
 }

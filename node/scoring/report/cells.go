@@ -9,6 +9,7 @@ import (
 	"gonum.org/v1/gonum/floats/scalar"
 
 	"caucus/ml"
+	"caucus/ml/metric"
 	"caucus/node/api"
 	"caucus/node/scoring/metrics"
 )
@@ -20,6 +21,7 @@ const (
 	mae                = "usually off by"
 	confidenceInterval = "likely"
 	auc                = "AUC"
+	balancedAccuracy   = "balanced accuracy"
 	logLoss            = "log loss"
 	rmse               = "RMSE"
 	r2                 = "R²"
@@ -53,7 +55,7 @@ func addCells(e *api.Evaluation, minErrors int) {
 		if s.AtMost != nil {
 			addBound(text, *s.AtMost, e.Joint, minErrors)
 		}
-		if kind == api.LineMember {
+		if kind == api.LineMember && !s.Offline {
 			text[weight] = fmt.Sprintf("%.0f%%", 100*s.Counts)
 		}
 		if s.CountsAnyone != nil {
@@ -113,8 +115,11 @@ func columns(e api.Evaluation, scores []api.Score) []api.CellColumn {
 		{Title: accuracy},
 		{Title: accuracyDecimal, Optional: true},
 		{Title: confidenceInterval},
-		{Title: auc, Optional: e.Joint.AUCRange == nil},
+		{Title: auc, Optional: e.Joint.AUCRange == nil && (e.Metric != metric.AUC || e.Joint.AUC == nil)},
 		{Title: logLoss, Optional: true},
+	}
+	if e.Joint.Balanced != nil {
+		all = append(all, api.CellColumn{Title: balancedAccuracy})
 	}
 	if e.Joint.Number != nil {
 		all = []api.CellColumn{{Title: mae}, {Title: confidenceInterval}, {Title: rmse}, {Title: r2}}
@@ -141,7 +146,9 @@ func formatScore(s, joint api.Score) map[string]string {
 	text := map[string]string{rowCount: fmt.Sprint(s.Counted)}
 	if n := s.Number; n != nil && joint.Number != nil {
 		round := func(x float64) string { return ml.Thousands(ml.Round(x, joint.Number.Error/10)) }
-		text[mae], text[rmse], text[r2] = round(n.Error), round(n.RMSE), strings.Replace(fmt.Sprintf("%.2f", n.R2), "-0.00", "0.00", 1)
+		text[mae] = round(n.Error)
+		text[rmse] = metric.RMSE.Format(n.RMSE)
+		text[r2] = strings.Replace(fmt.Sprintf("%.2f", n.R2), "-0.00", "0.00", 1)
 		if n.High != 0 && s.Counted >= minIntervalRows {
 			text[confidenceInterval] = round(n.Low) + " to " + round(n.High)
 		}
@@ -154,7 +161,10 @@ func formatScore(s, joint api.Score) map[string]string {
 	}
 	text[confidenceInterval] = formatInterval(100*s.Accuracy, 100*s.Low, 100*s.High, 1) + "%"
 	if s.AUC != nil {
-		text[auc] = fmt.Sprintf("%.3f", *s.AUC)
+		text[auc] = metric.AUC.Format(*s.AUC)
+	}
+	if s.Balanced != nil {
+		text[balancedAccuracy] = metric.BalancedAccuracy.Format(*s.Balanced)
 	}
 	if s.AUC != nil && len(s.AUCRange) == 2 {
 		text[auc] += " (" + formatInterval(*s.AUC, s.AUCRange[0], s.AUCRange[1], 3) + ")"

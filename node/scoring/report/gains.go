@@ -3,10 +3,10 @@ package report
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/note"
 )
 
 // GainsTitle introduces the table of api.Cells.Gains.
@@ -14,28 +14,30 @@ const GainsTitle = "Each member on its own rows, as it reports:"
 
 var verdictTexts = map[string]string{api.Better: "better", api.Worse: "worse", api.Unknown: "not clear"}
 
-// gainCells returns api.Cells.Gains, or nil without gains. It withholds an accuracy with fewer than minErrors errors.
+// gainCells returns api.Cells.Gains, or nil without gains. If minErrors is set, the size of a class must stay private, so it
+// withholds the figures of classification.
 func gainCells(gains []api.Gain, minErrors int) [][]string {
-	if len(gains) == 0 {
+	first := slices.IndexFunc(gains, func(g api.Gain) bool { return g.Verdict != "" })
+	if first < 0 {
 		return nil
 	}
-	rows := [][]string{{"MEMBER", "ROWS", "ALONE", "TOGETHER", ""}}
-	format := func(accuracy float64, rows int) string {
-		const rounding = 0.005
-		if minErrors > 0 && (1-accuracy-rounding)*float64(rows) < float64(minErrors) {
-			return "withheld"
-		}
-		return note.Percent(accuracy)
-	}
-	if slices.ContainsFunc(gains, func(g api.Gain) bool { return g.Number }) {
-		rows[0] = []string{"MEMBER", "ROWS", "MAE ALONE", "MAE TOGETHER", ""}
-		format = func(mae float64, _ int) string { return ml.Thousands(ml.Round(mae, mae)) }
-	}
+	usual := gains[first].Metric
+	title := strings.ToUpper(usual.Name())
+	rows := [][]string{{"MEMBER", "ROWS", title + " ALONE", title + " TOGETHER", ""}}
 	for _, g := range gains {
+		format := func(score float64) string {
+			switch {
+			case minErrors > 0:
+				return "withheld"
+			case g.Metric != usual:
+				return g.Metric.Format(score) + " (" + g.Metric.Name() + ")"
+			}
+			return g.Metric.Format(score)
+		}
 		row := []string{g.Name, "-", "-", "-", gainRemark(g)}
 		if g.Verdict != "" {
 			count := ml.Thousands(strconv.Itoa(g.Rows))
-			row = []string{g.Name, count, format(g.Alone, g.Rows), format(g.Together, g.Rows), gainRemark(g)}
+			row = []string{g.Name, count, format(g.MetricAlone), format(g.MetricTogether), gainRemark(g)}
 		}
 		rows = append(rows, row)
 	}

@@ -13,6 +13,7 @@ import (
 
 	"caucus/internal/plain"
 	"caucus/ml"
+	"caucus/ml/metric"
 	"caucus/node/api"
 	"caucus/node/note"
 	"caucus/node/scoring/metrics"
@@ -143,6 +144,9 @@ func redactSmallCounts(e api.Evaluation) api.Evaluation {
 		if s.AUC != nil && m.hasSmall() && math.Abs(*s.AUC-m.hardAUC()) < 0.001 {
 			s.AUC, s.AUCRange = nil, nil
 		}
+		if m.hasSmall() { // with the accuracy, it gives the confusion matrix
+			s.Balanced = nil
+		}
 		if s.Counted != e.Joint.Counted { // the interval gives the class sizes among this member's rows, which may be small
 			s.AUCRange = nil
 		}
@@ -152,6 +156,10 @@ func redactSmallCounts(e api.Evaluation) api.Evaluation {
 	})
 	if hadAUC && e.Joint.AUCRange == nil {
 		dropFromVerdict(&e, note.NoBetter) // it depends on the hidden AUC
+	}
+	if m.hasSmall() && e.Metric == metric.BalancedAccuracy {
+		dropFromVerdict(&e, note.ChooseFor)
+		e.Gains = nil // this node's own has the ensemble's figure
 	}
 	minErrors := 0
 	if hasSmallClass(e) {
@@ -167,8 +175,8 @@ func redactSmallCounts(e api.Evaluation) api.Evaluation {
 // constant prediction, or of a class that no model knows, grows with them.
 func hideClassSizes(e *api.Evaluation) {
 	e.Always = api.Score{}
-	editScores(e, func(s *api.Score) { s.AUC, s.AUCRange, s.LogLoss = nil, nil, nil })
-	dropFromVerdict(e, note.ChooseFor) // it quotes an accuracy
+	editScores(e, func(s *api.Score) { s.AUC, s.AUCRange, s.LogLoss, s.Balanced = nil, nil, nil, nil })
+	dropFromVerdict(e, note.ChooseFor) // it quotes a score
 	dropFromVerdict(e, note.NoBetter)
 }
 

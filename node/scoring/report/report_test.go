@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/ml/metric"
 	"caucus/node/api"
 	"caucus/node/scoring/report"
 )
@@ -40,11 +41,14 @@ func TestReportShowsGainsBelowLeaderboard(t *testing.T) {
 		t.Errorf("without gains: %v\n%s", err, page)
 	}
 
-	e.Gains = []api.Gain{{Name: "north", Verdict: api.Better, Rows: 300, Alone: 0.84, Together: 0.88}, {Name: "<b>west"}}
+	e.Gains = []api.Gain{{Name: "north", Verdict: api.Better, Rows: 300}, {Name: "<b>west"}, {Name: "east", Verdict: api.Unknown, Rows: 30}}
+	e.Gains[0].Tested = api.Tested{Metric: metric.AUC, MetricAlone: 0.841, MetricTogether: 0.844}
+	e.Gains[2].Tested = api.Tested{Metric: metric.Accuracy, MetricAlone: 0.9, MetricTogether: 0.9}
 	page, err = report.Page(e, report.Columns{}, "", time.Time{})
 	_, below, _ := strings.Cut(string(page), "</table>")
 	for _, want := range []string{
-		"<th>north</th><td>300</td><td>84%</td><td>88%</td><td>better</td>",
+		"<th>north</th><td>300</td><td>0.841</td><td>0.844</td><td>better</td>",
+		"<th>AUC ALONE</th>", "<td>90.0% (accuracy)</td>",
 		"<th>&lt;b&gt;west</th><td>-</td><td>-</td><td>-</td><td>does not report</td>",
 	} {
 		if err != nil || !strings.Contains(below, want) {
@@ -57,10 +61,11 @@ func TestReportWithholdsGainThatRevealsRareClass(t *testing.T) {
 	score := api.Score{Name: "north", Counted: 100, Correct: 98, Accuracy: 0.98}
 	e := api.Evaluation{
 		Joint: score, Members: []api.Score{score}, Classes: []string{"well", "ill"}, Confusion: [][]int{{98, 0}, {2, 0}},
-		Gains: []api.Gain{{Name: "north", Verdict: api.Better, Rows: 100, Alone: 0.9, Together: 0.98}},
+		Gains: []api.Gain{{Name: "north", Verdict: api.Better, Rows: 100}},
 	}
+	e.Gains[0].Tested = api.Tested{Metric: metric.AUC, MetricAlone: 0.9, MetricTogether: 0.98}
 	page, err := report.Page(e, report.Columns{}, "", time.Time{})
-	if err != nil || !strings.Contains(string(page), "<td>100</td><td>90%</td><td>withheld</td>") {
+	if err != nil || !strings.Contains(string(page), "<td>100</td><td>withheld</td><td>withheld</td>") {
 		t.Errorf("%v\n%s", err, page)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"gonum.org/v1/gonum/floats"
 
 	"caucus/cluster/identity"
+	"caucus/ml/metric"
 	"caucus/node/api"
 	"caucus/node/note"
 	"caucus/node/scoring/metrics"
@@ -21,6 +22,8 @@ import (
 // A LeaderboardBuilder accumulates rows into a leaderboard.
 type LeaderboardBuilder struct {
 	Result
+	IsPack bool // the members are those of a saved ensemble, so that none is the user's model
+
 	combiner weight.Combiner
 	sums     *metrics.Accumulator
 	shares   []float64             // each voter's share of the total vote weight, over all rows
@@ -45,6 +48,9 @@ func (r *Result) NewLeaderboardBuilder(method, audience string) *LeaderboardBuil
 	}
 	b.sums, b.twins, b.shares = metrics.New(names, r.View.Labels, ensembles), make([]int, len(names)), make([]float64, len(names))
 	b.sums.Thresholds = r.Thresholds
+	if c.Method == api.Majority && c.Labels > 0 { // the ensemble then gives no probabilities
+		b.sums.Metric = metric.BalancedAccuracy
+	}
 	b.anyone = make([]float64, len(names))
 	b.bounds = make([]*api.UpperBound, len(names))
 	return b
@@ -111,10 +117,10 @@ func (r *Result) Leaderboard(method, audience string, notes ...note.Note) *api.E
 		notes = append(notes, note.ReplacedRows.With("rows", replaced))
 	}
 	b := r.NewLeaderboardBuilder(method, audience)
-	factors := r.foldFactors()
-	for _, row := range sortedByCase(b.comparable(rows)) {
-		b.add(row, factors[row.Index%folds])
+	if about == note.OnTest {
+		rows = b.followHiddenTest()
 	}
+	b.addCrossValidated(rows)
 	b.shares, b.anyone = r.meanShares(method, audience), nil
 	if b.combiner.IsPersonal() {
 		b.anyone = r.meanShares(method, api.ForAnyone)
@@ -127,6 +133,54 @@ func (r *Result) Leaderboard(method, audience string, notes ...note.Note) *api.E
 		return m.Lent != nil && (onTable || !m.Online)
 	}
 	return b.finish(about, r.TableRows, onTable, byCopy, notes)
+}
+
+// addCrossValidated scores rows that the weights were fitted on.
+func (b *LeaderboardBuilder) addCrossValidated(rows []Row) {
+	factors := b.foldFactors()
+	for _, row := range sortedByCase(b.comparable(rows)) {
+		b.add(row, factors[row.Index%folds])
+	}
+}
+
+// followHiddenTest makes the scores agree with the hidden test's own leaderboard, and returns the test's rows. That ranks by
+// accuracy or MAE, and a class's has the votes as they were submitted.
+func (b *LeaderboardBuilder) followHiddenTest() []Row {
+	b.sums.Metric = metric.Accuracy
+	if b.View.Self.Number != nil {
+		b.sums.Metric = metric.MAE
+	}
+	b.Test = slices.Clone(b.Test)
+	for k := 0; k < len(b.Test) && b.View.Role == api.Teacher; k++ {
+		votes := slices.Clone(b.Test[k].Votes)
+		for j := range votes {
+			votes[j].Calibrated = nil
+		}
+		b.Test[k].Votes = votes
+	}
+	return b.Test
+}
+
+// hasWeight reports whether m has a part in the ensemble's predictions.
+func (b *LeaderboardBuilder) hasWeight(m *team.Member) bool {
+	return !weight.IsNegligible(b.Learned.Fitted(m.ID)) && !b.Learned.IsMuted(m)
+}
+
+// setScope tells b.sums which verdicts its scores can support. It returns how many members were scored, and how many
+// should be for the whole ensemble.
+func (b *LeaderboardBuilder) setScope() (scored, whole int) {
+	hasAbsent := len(b.away()) > 0
+	for j, m := range b.View.Voters {
+		hasAbsent = hasAbsent || !m.CanVote()
+		if b.sums.HasScored(j) {
+			scored++
+		}
+		if b.sums.HasScored(j) || m.CanVote() && b.hasWeight(m) && !m.IsExcluded() && !m.IsDown() {
+			whole++
+		}
+	}
+	b.sums.Scope = metrics.Scope{HasOwnModel: !b.IsPack, IsPartial: scored < whole, HasAbsent: hasAbsent}
+	return scored, whole
 }
 
 // scoredRows returns the rows for Leaderboard, and the finding that names them. Labelled rows join the table only if
@@ -181,6 +235,10 @@ func (b *LeaderboardBuilder) OfFile(rows int, here bool, notes ...note.Note) *ap
 // which rows were scored, out of totalRows. onTable is true for rows of this node's table, which were not sent to members.
 // byCopy reports whether a local copy of a member's model voted in its place.
 func (b *LeaderboardBuilder) finish(about *note.Kind, totalRows int, onTable bool, byCopy func(*team.Member) bool, notes note.List) *api.Evaluation {
+	measured, canVote := b.setScope()
+	if about == note.OnTest { // its leaderboard keeps the scores of those who have gone, and its owner does not compete
+		b.sums.Scope = metrics.Scope{IsPartial: b.sums.IsPartial}
+	}
 	e, v := b.sums.Evaluation(), b.View
 	b.addCounts(e.Members)
 	rare := metrics.Rare(e, 0)
@@ -195,10 +253,11 @@ func (b *LeaderboardBuilder) finish(about *note.Kind, totalRows int, onTable boo
 		notes = append(notes, b.tableNotes()...)
 	}
 	notes = append(notes, b.mutedNotes()...)
-	allUnseen, canVote, measured := true, 0, 0
+	allUnseen := true
 	for j, m := range v.Voters {
 		s := &e.Members[j]
 		s.Model = m.Kind
+		s.Offline = !m.CanVote() && about != note.OnTest
 		if s.Counted == 0 {
 			s.AtMost = b.bounds[j]
 		}
@@ -217,22 +276,20 @@ func (b *LeaderboardBuilder) finish(about *note.Kind, totalRows int, onTable boo
 		if 2*b.twins[j] > e.Rows && s.Trained == e.Rows {
 			notes = append(notes, note.Twins.With("member", m.Name))
 		}
-		hasWeight := !weight.IsNegligible(b.Learned.Fitted(m.ID)) && !b.Learned.IsMuted(m)
-		if m.CanVote() && (s.Counted > 0 || hasWeight) {
-			canVote++
-		}
 		if columns := b.missingFeatures(m, about); columns != "" && s.Counted > 0 {
 			notes = append(notes, note.ScoredWithout.With("member", m.Name, "columns", columns))
 		}
-		if hasWeight && s.Counted > 0 && s.Rank == 0 {
+		if b.hasWeight(m) && s.Counted > 0 && s.Rank == 0 {
 			notes = append(notes, note.PartOfRows.With("member", m.Name, "rows", s.Counted, "of", e.Joint.Counted))
 		}
 		allUnseen = allUnseen && s.AtMost == nil
 		if s.Counted > 0 {
-			measured++
 			// Neither of these origins proves that the row was unseen: it may be an edited copy of a training row.
 			allUnseen = allUnseen && s.Note == "" && b.origins[j][vote.NewRow]+b.origins[j][vote.OtherRows] == 0
 		}
+	}
+	if about != note.OnTest {
+		b.addAway(&e, about != note.OnFile && b.Thresholds == nil)
 	}
 	var abouts note.List
 	if measured > 0 {

@@ -48,7 +48,7 @@ func (r *Result) beatsBaseline(rows []Row, voter int) bool {
 	for _, row := range rows {
 		if baseline, ok := r.Baseline[row.TableRow]; ok && r.isReported(row, voter) {
 			b := &row.Votes[voter]
-			lead += row.Loss(baseline.Probabilities, baseline.Number) - row.Loss(b.Probabilities, b.Number)
+			lead += row.Loss(baseline.Probabilities, baseline.Number) - row.Loss(b.ForPooling(), b.Number)
 		}
 	}
 	return lead > 0

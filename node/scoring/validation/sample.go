@@ -82,9 +82,9 @@ func (r *Result) onlyOnCentroids() (_ note.Note, ok bool) {
 	return found.WithFix(*r.Remedy), wouldWork
 }
 
-// measureWithBounds measures the team on the sample if some teammates may know those rows. Leakage can only flatter, so
-// it measures with and without their votes, and believes the less favourable result. ok is false if a teammate has not
-// predicted the sample, or none has done so fairly.
+// measureWithBounds fits the self weight on the sample if some teammates may know those rows. Leakage can only flatter, so
+// it fits with and without their votes, and takes the higher one. ok is false if a teammate has not predicted the sample,
+// or none has done so fairly.
 func (r *Result) measureWithBounds(doubts map[identity.ID]compare.Mismatch) (_ team.OwnValidation, ok bool) {
 	sample := sampleOf(r.table)
 	if sample == nil {
@@ -104,15 +104,11 @@ func (r *Result) measureWithBounds(doubts map[identity.ID]compare.Mismatch) (_ t
 		}
 		with.takeAtFaceValue(j)
 	}
-	a := without.measureOwnRows(without.ownRows(), doubts)
-	b := with.measureOwnRows(with.ownRows(), doubts)
-	selfWeight := max(a.SelfWeight, b.SelfWeight)
-	ok = a.State == api.Measured && a.Rows > 0
-	if isLessFavourable(b.Worth, a.Worth) {
-		a = b
+	own := without.measureOwnRows(without.ownRows(), doubts)
+	if flattered := with.measureOwnRows(with.ownRows(), doubts); flattered.SelfWeight > own.SelfWeight {
+		return flattered, own.State == api.Measured
 	}
-	a.SelfWeight = selfWeight
-	return a, ok
+	return own, own.State == api.Measured
 }
 
 // takeAtFaceValue makes a voter's votes on the table count as if it had never seen those rows. r.table and r.credibility
@@ -123,15 +119,4 @@ func (r *Result) takeAtFaceValue(voter int) {
 		r.table[k].Votes = slices.Clone(row.Votes)
 		r.table[k].Votes[voter].Origin = vote.OtherRows
 	}
-}
-
-func isLessFavourable(a, b api.Worth) bool {
-	rank := map[string]int{api.Worse: -1, api.Better: 1}
-	if a.Verdict != b.Verdict {
-		return rank[a.Verdict] < rank[b.Verdict]
-	}
-	if a.Number {
-		return a.Together > b.Together
-	}
-	return a.Together < b.Together
 }

@@ -7,6 +7,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/consensus/wording"
 	"caucus/node/note"
 	"caucus/node/team"
 	"caucus/node/team/compare"
@@ -96,6 +97,7 @@ func (r *Result) keepLastResult(own team.OwnValidation) team.OwnValidation {
 	v := r.View
 	if v.OwnValidation.State == api.Measured && (v.AllTeammatesAway() || r.Failed || v.Self.IsCrossValidating()) {
 		own.Worth, own.Fading = v.OwnValidation.Worth, v.OwnValidation.Fading
+		own.RestsOnFewRows = v.OwnValidation.RestsOnFewRows
 		return own
 	}
 	own.Worth, own.NoTeamVotes = notMeasured(r.whyNobody(own)).Worth, r.Failed
@@ -135,8 +137,8 @@ func (r *Result) needsCentroids(voter int, sample []Row) bool {
 	return !r.anyUsable(vote.JoinEnsemble, r.table, voter)
 }
 
-// measureOwnRows evaluates the team on this node's rows. It computes the extra weight of this node's own vote, the
-// prediction interval, and whether the team beats this node alone. The result's State is api.Measured if a teammate
+// measureOwnRows evaluates the team on this node's rows. It computes the extra weight of this node's own vote, and
+// the prediction interval. The result's State is api.Measured if a teammate
 // took part.
 func (r *Result) measureOwnRows(all []Row, doubts map[identity.ID]compare.Mismatch) (own team.OwnValidation) {
 	v, unweighed := r.View, r.validationSet(vote.JoinEnsemble, all, 1, r.equalFactors())
@@ -145,7 +147,7 @@ func (r *Result) measureOwnRows(all []Row, doubts map[identity.ID]compare.Mismat
 	// Find out which sorts of teammates voted. stacked is true if a teammate's weight is fitted on this node's training
 	// table. apart is true if a teammate's weight cannot be fitted there; only then does this node's vote get a self
 	// weight.
-	var stacked, apart, otherTable bool
+	var stacked, apart, otherTable, otherColumns bool
 	for j, m := range v.Voters {
 		stopped := r.isStopped(m, doubts)
 		factors[j].Learned = r.Learned.Effective(m, compare.Mismatch{Swapped: stopped})
@@ -157,6 +159,8 @@ func (r *Result) measureOwnRows(all []Row, doubts map[identity.ID]compare.Mismat
 		case j == 0 || stopped || !slices.ContainsFunc(all, hasVoted):
 		case r.credibility[j].origin(OriginOnTrainingRows(m)).Allows(vote.LowerWeight):
 			stacked = stacked || r.anyUsable(vote.Rank, all, 0)
+		case v.HasOtherColumnsOfOurRows(m): // it had to predict without its features, which shows nothing
+			otherColumns = true
 		default:
 			apart, otherTable = true, otherTable || m.Match < team.SameCentroids
 		}
@@ -164,7 +168,7 @@ func (r *Result) measureOwnRows(all []Row, doubts map[identity.ID]compare.Mismat
 	f := weight.Formula{Labels: len(v.Labels), Power: r.Learned.Power, Skew: v.Formula().Skew, IsFixed: v.IsFixed()}
 	f.HasStandIn = v.HasStandIn()
 	labelled := r.withStandIns(r.Labelled)
-	figures, onMeans := all, len(r.Centroids) > 0 // figures: the rows for scores and intervals; cluster means are a last resort
+	figures, onMeans := all, len(r.Centroids) > 0 // figures: the rows for intervals; cluster means are a last resort
 	if len(labelled) >= weight.MinRows {
 		if onMeans || r.countRanked(labelled) > r.countRanked(r.table) {
 			figures = labelled
@@ -172,15 +176,14 @@ func (r *Result) measureOwnRows(all []Row, doubts map[identity.ID]compare.Mismat
 		// Drop the training rows and use only the labelled rows in two cases: the two sets are distributed differently, or the
 		// team beats this node on the labelled rows while the training rows have only votes on cluster means.
 		whole, table := r.validationSet(vote.JoinEnsemble, labelled, 1, factors), unweighed[:len(all)-len(labelled)]
-		if whole.IsShiftedFrom(table) || onMeans && whole.Compare(whole.EnsemblePredictions(f)) > 0 {
+		if whole.IsShiftedFrom(table) || onMeans && whole.FavoursEnsemble(whole.EnsemblePredictions(f)) {
 			all, figures = labelled, labelled
 		}
 		onMeans = false
 	}
-	// Votes on cluster means are already overconfident, so don't sharpen them with Power. Sharpening triples the "team is
-	// worse" verdicts for members with similar tables.
+	// Votes on cluster means are already overconfident, so don't sharpen them with Power.
 	if onMeans {
-		f.Power, own.FromGroupMeans = 0, apart
+		f.Power = 0
 	}
 	// Without out-of-fold predictions, a built-in model stands in for this node's. That compares tables, and not models.
 	hasEvidence := otherTable || !v.HasStandIn()
@@ -188,17 +191,19 @@ func (r *Result) measureOwnRows(all []Row, doubts map[identity.ID]compare.Mismat
 	if mayFavourSelf && (len(all) >= weight.MinRows || v.Self.Number != nil) {
 		f.SelfWeight, own.Fading = r.fitSelfWeight(r.validationSet(vote.JoinEnsemble, all, 1, factors), f, onMeans)
 	}
-	set := r.validationSet(vote.JoinEnsemble, figures, 1, factors)
-	anyone := set.EnsemblePredictions(f)
-	personal := set.PersonalPredictions(f, anyone)
-	if apart || stacked {
-		own.Worth = r.worth(set, f.SelfWeight, anyone, personal, onMeans)
+	if apart || stacked || otherColumns {
+		own.Worth = api.Worth{State: api.Measured, SelfWeight: f.SelfWeight}
 	}
-	if !otherTable {
-		own.Choice = ""
+	choiceMatters := 0.5
+	if own.Fading.ShiftShare > 0 { // half of the team's part was withheld for caution alone
+		choiceMatters = 0.75
+	}
+	if otherTable && v.For == "" && f.SelfWeight >= choiceMatters {
+		own.Choice = wording.Choice().String()
 	}
 	if v.Self.Number != nil {
-		own.Spread = r.measureSpread(set, personal)
+		set := r.validationSet(vote.JoinEnsemble, figures, 1, factors)
+		own.Spread = r.measureSpread(set, set.PersonalPredictions(f, set.EnsemblePredictions(f)))
 	}
 	return own
 }
@@ -211,10 +216,17 @@ func (r *Result) fitSelfWeight(set weight.ValidationSet, f weight.Formula, onMea
 		return selfWeight, fading
 	}
 	if onMeans {
-		selfWeight, fading.ShiftShare = set.RaiseForShift(selfWeight)
+		selfWeight, fading.ShiftShare = set.RaiseForCentroids(selfWeight, r.hasSmallTable())
 	}
 	fading.OutlierDensity = r.validationSet(vote.JoinEnsemble, r.table, 0, r.equalFactors()).OutlierDensity()
 	return selfWeight, fading
+}
+
+// hasSmallTable reports whether a teammate with weight has over twice the training rows of this node.
+func (r *Result) hasSmallTable() bool {
+	return slices.ContainsFunc(r.View.Voters[1:], func(m *team.Member) bool {
+		return m.CanVote() && !r.Learned.IsMuted(m) && m.Rows > 2*r.TableRows
+	})
 }
 
 // findDoubts finds teammates whose predictions seem to mean something different from this node's, as with swapped labels.

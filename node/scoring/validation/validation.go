@@ -16,9 +16,10 @@
 //	shares.go           averages the weights that result
 //	selfweight.go       estimates the self weight, the prediction interval and teammates' local scores; spots mismatched targets
 //	swap.go             finds swapped classes by an AUC far below 0.5
-//	worth.go            tests whether the team beats this node's model
+//	worth.go            takes the verdict on this node's model from the leaderboard
 //	outoffold.go        cross-validates the ensemble prediction
 //	leaderboard.go      scores each member
+//	absent.go           keeps offline members on the leaderboard
 //	notes.go            chooses the notes on those scores
 package validation
 
@@ -57,6 +58,7 @@ type Evidence struct {
 
 	TableColumns, LabelledColumns input.Names // the columns that voters got with those rows
 
+	LastScores  LastScores     // from the previous validation; Run updates it
 	PersonNotes note.List      // about the persons in Labelled; only for the owner
 	Remedy      *advice.Advice // how to score teammates on real rows; nil if this node sends them already
 
@@ -127,6 +129,9 @@ func Run(e Evidence) *Result {
 		r.Own.Mismatches = r.fileDoubts()
 	}
 	r.Own.TableDoubt = r.tableDoubt
+	if r.Own.State == api.Measured && r.Own.Verdict == "" { // else it is the last result, or there is none
+		r.addVerdict()
+	}
 	r.Weights = r.weights()
 	return r
 }
@@ -211,7 +216,8 @@ func (r *Result) factors(learned team.LearnedWeights) (factors []weight.Factors)
 // newCombiner returns a Combiner that combines votes as /consensus will once the node has adopted r.
 func (r *Result) newCombiner(method, audience string) weight.Combiner {
 	f := r.View.Formula()
-	f.Power, f.SelfWeight, f.FromGroupMeans = r.Learned.Power, r.Own.SelfWeight, r.Own.FromGroupMeans
+	f.Power = r.Learned.Power
+	f.SelfWeight = r.Own.SelfWeight
 	f.Fading = r.Own.Fading
 	return weight.Combiner{Formula: f, Method: cmp.Or(method, api.Auto), For: cmp.Or(audience, r.View.For)}
 }

@@ -243,14 +243,14 @@ func TestDuplicateRowsDoNotNarrowConfidenceInterval(t *testing.T) {
 		evidence.Table[k].Case = 1 + k%24
 	}
 	persons := validation.Run(evidence).Leaderboard("", "")
-	if times := timesAsWide(persons); times > 1.3 || !strings.HasPrefix(persons.Verdict, "bo is the best") {
+	if times := timesAsWide(persons); times > 1.3 || !strings.HasPrefix(persons.Verdict, "bo has the best") {
 		t.Errorf("the errors of a person have nothing in common, but the range is %.1f times as wide. %s", times, persons.Verdict)
 	}
 	for k := range evidence.Table {
 		evidence.Table[k] = evidence.Table[k%24]
 	}
 	copies := validation.Run(evidence).Leaderboard("", "")
-	if times := timesAsWide(copies); times < 4 || times > 6 || !strings.Contains(copies.Verdict, "No member is significantly better") {
+	if times := timesAsWide(copies); times < 4 || times > 6 || !strings.Contains(copies.Verdict, "No member has a significantly better") {
 		t.Errorf("with 25 copies of each row, the range is %.1f times as wide. %s", times, copies.Verdict)
 	}
 }

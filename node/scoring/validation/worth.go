@@ -1,18 +1,13 @@
 package validation
 
 import (
-	"cmp"
-	"math"
 	"slices"
 
-	"gonum.org/v1/gonum/stat"
-
+	"caucus/ml/metric"
 	"caucus/node/api"
-	"caucus/node/consensus/wording"
 	"caucus/node/note"
+	"caucus/node/scoring/metrics"
 	"caucus/node/team"
-	"caucus/node/vote"
-	"caucus/node/vote/weight"
 )
 
 func notMeasured(why note.Note) team.OwnValidation {
@@ -47,94 +42,42 @@ func (r *Result) whyNobody(own team.OwnValidation) note.Note {
 	return note.NoTeammate.With()
 }
 
-// worth reports whether the team predicts better than this node's model alone. Both lists hold the ensemble's predictions: personal
-// gives this node's own vote its extra weight (selfWeight), and anyone does not.
-func (r *Result) worth(
-	set weight.ValidationSet, selfWeight float64, anyone, personal []vote.Result, onMeans bool,
-) api.Worth {
-	v := r.View
-	w := api.Worth{State: api.Measured, Verdict: api.Unknown, SelfWeight: selfWeight}
-	if !slices.ContainsFunc(set, func(row weight.Row) bool { return row.Label != set[0].Label }) && len(v.Self.Labels) == 1 {
-		w.Text = note.OneLabel.With().Text
-		return w
-	}
-	if v.For == api.ForAnyone {
-		personal = anyone
-	}
-	score := func(answers []vote.Result) float64 { return stat.Mean(set.Scores(answers), nil) }
+// addVerdict compares the ensemble with this node's model, on the rows and with the figures of the leaderboard. A hidden
+// test takes no part, since the figures could reveal its targets.
+func (r *Result) addVerdict() {
+	onOwnRows := *r
+	onOwnRows.Test = nil
+	w := &r.Own.Worth
+	w.Verdict = api.Unknown
 	var found note.List
-	better := 0
-	if countTeamRows(set) >= weight.MinRows {
-		scored := w
-		scored.Rows, scored.Number = len(set), v.Self.Number != nil
-		scored.Alone, scored.Together, scored.Anyone = score(set.OwnPredictions()), score(personal), score(anyone)
-		shown, verdict := figures(scored, set.Compare(anyone))
-		// Scores on cluster means are too low, so they are not shown. Only a "team is worse" verdict is kept: on real data, just
-		// 19 of 44 "team is better" verdicts held for new rows.
-		if onMeans {
-			better = min(verdict, 0)
-		} else {
-			w, found, better = scored, append(found, shown), verdict
+	if rows, _ := onOwnRows.scoredRows(); onOwnRows.countRanked(rows) > 1 {
+		board := onOwnRows.NewLeaderboardBuilder("", "")
+		board.sums.SkipsWithout = true
+		board.addCrossValidated(rows)
+		board.setScope()
+		r.rememberScores(board.sums.Evaluation())
+		if tested, ok := board.sums.Worth(); ok {
+			tested.State, tested.SelfWeight, tested.Choice = w.State, w.SelfWeight, w.Choice
+			*w = tested
+			r.Own.RestsOnFewRows = restsOnFewRows(board.sums.ClassRows(), r.View.Self.Least)
+			found = append(found, note.Figures.With("rows", w.Rows, "metric", w.Metric, "alone", w.MetricAlone, "team", w.MetricTogether))
 		}
 	}
-	switch {
-	case better > 0:
-		w.Verdict, found = api.Better, append(found, note.Better.With())
-	case better < 0:
-		w.Verdict, found = api.Worse, append(found, note.Worse.With("way", bias(set, anyone), "target", cmp.Or(v.Self.Target, "such rows")))
-	default:
-		found = append(found, note.CannotTell.With())
+	if len(r.View.Self.Labels) == 1 && w.Metric != metric.AUC && w.Metric != metric.BalancedAccuracy {
+		*w = api.Worth{State: api.Measured, Verdict: api.Unknown, SelfWeight: w.SelfWeight, Text: note.OneLabel.With().Text}
+		return
 	}
-	if unscored, ok := r.onlyOnCentroids(); ok && onMeans {
+	found = append(found, metrics.OnOwnModel[w.Verdict].With())
+	if unscored, ok := r.onlyOnCentroids(); ok && w.Rows == 0 && len(r.Centroids) > 0 {
 		w.Advice = unscored.String()
 		w.Fix = unscored.Fix
 		found = append(found, unscored)
 	}
-	if choiceMatters := better < 0 || selfWeight >= 0.5; choiceMatters && v.For == "" {
-		w.Choice = wording.Choice().String()
-	}
 	w.Text = found.Join()
-	return w
 }
 
-// countTeamRows returns the number of rows on which a teammate has voted. The others show only this node's model.
-func countTeamRows(set weight.ValidationSet) (rows int) {
-	isReal := func(b vote.Ballot) bool { return b.Abstain == "" && b.Origin != vote.StandIn }
-	for _, row := range set {
-		if slices.ContainsFunc(row.Votes[1:], isReal) {
-			rows++
-		}
-	}
-	return rows
-}
-
-// figures returns the sentence with the scores behind a verdict (positive: the team is better, negative: worse). It resets
-// the verdict to 0 if the rounded scores do not support it.
-func figures(w api.Worth, better int) (_ note.Note, verdict int) {
-	team := w.Together
-	if better < 0 {
-		team = w.Anyone
-	}
-	gain, shown := team-w.Alone, note.Percent
-	if w.Number {
-		gain, shown = -gain, note.FormatError
-	}
-	if better != 0 && (gain*float64(better) <= 0 || shown(team) == shown(w.Alone)) {
-		return figures(w, 0)
-	}
-	sentence := note.Figures.With("rows", w.Rows, "number", w.Number, "alone", w.Alone, "team", team, "anyone", better < 0)
-	return sentence, better
-}
-
-// bias returns "higher" or "lower" if the team's predictions mostly err in that direction, and "" otherwise.
-func bias(set weight.ValidationSet, answers []vote.Result) string {
-	high, off := 0.0, 0.0
-	for k, row := range set {
-		high += answers[k].Number - row.Number
-		off += math.Abs(answers[k].Number - row.Number)
-	}
-	if math.Abs(high) <= 0.75*off {
-		return ""
-	}
-	return map[bool]string{true: "higher", false: "lower"}[high > 0]
+// restsOnFewRows reports whether an AUC or a balanced accuracy could reveal single rows, because all classes but the
+// largest have fewer than minRows.
+func restsOnFewRows(classRows []int, minRows int) bool {
+	return len(classRows) > 1 && classRows[1] < minRows
 }

@@ -99,7 +99,7 @@ func TestScoresButtonSendsRowsAndPrivacySwitchStopsIt(t *testing.T) {
 
 	ana.press("#send-rows", kb.Enter)
 	ana.wait(hasFocus("#send-rows-outcome"))
-	ana.see("#worth", "On 60 of your own rows: accuracy")
+	ana.see("#worth", "On 60 of your own rows: AUC")
 	ana.see("#scoreboard tbody", "bo")
 	ana.see("#gains tfoot", "does not reportbo")
 	ana.wait(`!document.getElementById("send-rows")`)
@@ -163,7 +163,7 @@ func TestScoresOfferNoButtonThatCannotWork(t *testing.T) {
 }
 
 func TestDumbbellGoesFromAloneToTogether(t *testing.T) {
-	for metric, isNumber := range map[string]bool{"Accuracy": false, "MAE": true} {
+	for metric, isNumber := range map[string]bool{"AUC": false, "RMSE": true} {
 		t.Run(metric, func(t *testing.T) {
 			sending := privacy.Switches{SendsRows: true}
 			nodes := startSites(t, isNumber, site{"ana", 40, sending}, site{"bo", 400, sending}, site{name: "cy", rows: 300})
@@ -191,7 +191,8 @@ func TestGainsOfThirtyFitAndNamesStayText(t *testing.T) {
 	evil := "<img src=x onerror=alert(1)>" + strings.Repeat("W", 32)
 	e := api.Evaluation{Gains: []api.Gain{{Name: evil}, {Name: "asleep", Offline: true}}}
 	for i := range 28 {
-		gain := api.Gain{Name: evil, Verdict: api.Unknown, Rows: 1000, Alone: float64(i) / 27, Together: 1, Offline: i == 0}
+		gain := api.Gain{Name: evil, Verdict: api.Unknown, Rows: 1000, Offline: i == 0}
+		gain.Tested = api.Tested{Metric: "auc", MetricAlone: float64(i) / 27, MetricTogether: 1}
 		e.Gains = append(e.Gains, gain)
 	}
 	report.AddCells(&e)

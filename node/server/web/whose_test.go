@@ -45,9 +45,8 @@ func towns(t *testing.T, whose string, isLent bool) *node.Node {
 
 func TestForSelectorTogglesSelfWeight(t *testing.T) {
 	p := open(t, towns(t, "", false).WebUILink())
-	p.see("#test-tab .headline", "Does the team beat your model? No.")
-	p.see("#worth", "are higher than yours")
-	p.see("#worth", "your model on your rows")
+	p.see("#test-tab .headline", "Does the team beat your model? Not clear.")
+	p.see("#worth", "only on centroids")
 	p.click("#ask")
 	p.see("#answer .banner", "the ensemble predicts 7")
 	p.wait(`!document.getElementById("for").parentElement.hidden`)
@@ -68,7 +67,8 @@ func TestForSelectorTogglesSelfWeight(t *testing.T) {
 func TestForAnyoneSettingIsDefaultAndCanBeOverridden(t *testing.T) {
 	p := open(t, towns(t, api.ForAnyone, true).WebUILink())
 	p.wait(`[...document.querySelectorAll(".whose")].every((list) => list.value === "anyone")`)
-	p.see("#worth", "of your own rows: MAE 1,")
+	p.see("#worth", "Does the team beat your model? No.")
+	p.see("#worth", "of your own rows: RMSE ")
 	p.pick("#for", api.ForMe)
 	p.see("#decided", "price: 15")
 	p.clean()

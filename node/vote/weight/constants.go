@@ -79,18 +79,16 @@ const (
 	// with two labels for each member from 72.0 to 84.6.
 	unseenFadeStart, unseenFadeEnd = 0.25, 0.5
 
-	// If teammates were tested only on cluster means, and not on real rows, the ensemble prediction may differ from
-	// this node's predicted number by at most maxShift times its margin of error. In three splits, the worst owner with
-	// 300 rows has an error of 1.19 (1.29 with a limit of 1.5). The "alike" benchmark is unchanged.
-	maxShift = 1
+	// In regression, teammates that were tested only on centroids keep this share of their part, unless this node's table
+	// is small. In "make helps", that takes the worst site from 1.58 to 1.21, and costs an equal part of a table 0.02.
+	keptOnCentroids = 0.5
 
 	// MinRows is how many rows with known targets it takes to score or compare models and, in classification, to give
 	// this node's vote extra weight. With 10 instead of 20, the "joint" benchmark with unequal labels loses 0.6 points.
 	// But 10 rows are enough to detect far-off numbers or swapped labels.
 	MinRows = 20
 
-	// significantZ is the z-score for 95% confidence. In the "alike" benchmark, 1 of 288 owners is then told that the team
-	// is worse than their model alone.
+	// significantZ is the z-score for 95% confidence.
 	significantZ = 2
 )
 

@@ -1,7 +1,6 @@
 package weight
 
 import (
-	"cmp"
 	"math"
 	"slices"
 
@@ -20,11 +19,10 @@ type Formula struct {
 	TargetRange float64 // maximum minus minimum of the training targets; 0 if unknown
 	IsFixed     bool    // the user has fixed the ballots' weights, so no fitted parameter applies
 
-	SelfWeight     float64   // share of the prediction reserved for this node's vote: see ValidationSet.FitSelfWeight
-	Spread         ml.Spread // margin of error on this node's rows
-	FromGroupMeans bool      // SelfWeight and Spread were fitted on cluster means of the training rows, not on real rows
-	ForMe          bool      // --for me: keep SelfWeight even on a foreign row, or if the team favours a label unknown here
-	HasStandIn     bool      // SelfWeight was earned by another model on this node's table, so all with that table share it
+	SelfWeight float64   // share of the prediction reserved for this node's vote: see ValidationSet.FitSelfWeight
+	Spread     ml.Spread // margin of error on this node's rows
+	ForMe      bool      // --for me: keep SelfWeight even on a foreign row, or if the team favours a label unknown here
+	HasStandIn bool      // SelfWeight was earned by another model on this node's table, so all with that table share it
 	Fading
 }
 
@@ -60,9 +58,6 @@ func (f Formula) Personalize(ballots []vote.Ballot, team vote.Result) vote.Resul
 	selfWeight, side := ownRowScore*f.SelfWeight, selfShares(ballots, own, f.HasStandIn)
 	var r vote.Result
 	if f.Labels == 0 {
-		if f.FromGroupMeans {
-			selfWeight = max(selfWeight, ownRowScore*minSelfWeight(ballots[own], team))
-		}
 		weights, _ := vote.Weights(ballots)
 		trimmed := side
 		if f.HasStandIn { // nobody has measured the models that share the self weight
@@ -71,24 +66,13 @@ func (f Formula) Personalize(ballots []vote.Ballot, team vote.Result) vote.Resul
 		r = f.number(ballots, blend(weights, side, selfWeight), blend(team.Weights, trimmed, selfWeight), ownRowScore)
 	} else {
 		shares := floats.ScaleTo(make([]float64, f.Labels), 1-selfWeight, team.Shares)
-		for i, b := range ballots {
-			floats.AddScaled(shares, selfWeight*side[i], b.Probabilities)
+		for i := range ballots {
+			floats.AddScaled(shares, selfWeight*side[i], vote.Pooled(ballots, i))
 		}
 		r = vote.Winner(ballots, blend(team.Weights, side, selfWeight), shares)
 	}
 	r.SelfWeight = selfWeight
 	return r
-}
-
-// minSelfWeight returns the least self weight that keeps the prediction within maxShift margins of error of this node's vote;
-// usually 0. A SelfWeight fitted on cluster means can be too low, because means hide the rare rows on which the team is far
-// off. Those rows often have large targets, where Margin is wide too, so the limit uses OverallMargin instead.
-func minSelfWeight(own vote.Ballot, team vote.Result) float64 {
-	limit, apart := maxShift*(cmp.Or(own.OverallMargin, own.Margin)+own.ExtraMargin), math.Abs(team.Number-own.Number)
-	if own.Margin == 0 || apart <= limit {
-		return 0
-	}
-	return 1 - limit/apart
 }
 
 // selfShares divides the self weight among this node and the teammates trained on the same table (equal PoolID), in
@@ -127,8 +111,8 @@ func seenLabelFactor(b vote.Ballot, team vote.Result) float64 {
 // ballot gives such a label unseenLabelShare times the team's mean probability.
 func (f Formula) mean(ballots []vote.Ballot, weights []float64) []float64 {
 	average := make([]float64, f.Labels)
-	for i, b := range ballots {
-		floats.AddScaled(average, weights[i], b.Probabilities)
+	for i := range ballots {
+		floats.AddScaled(average, weights[i], vote.Pooled(ballots, i))
 	}
 	shares := slices.Clone(average)
 	for i, b := range ballots {
@@ -137,7 +121,7 @@ func (f Formula) mean(ballots []vote.Ballot, weights []float64) []float64 {
 			toUnseen += unseenLabelShare * average[l]
 			shares[l] += weights[i] * unseenLabelShare * average[l]
 		}
-		floats.AddScaled(shares, -weights[i]*toUnseen, b.Probabilities)
+		floats.AddScaled(shares, -weights[i]*toUnseen, vote.Pooled(ballots, i))
 	}
 	return shares
 }

@@ -49,39 +49,9 @@ func TestEnsembleProbabilities(t *testing.T) {
 	}
 }
 
-func TestCentroidValidationBoundsShiftFromOwnPrediction(t *testing.T) {
-	for _, c := range []struct {
-		name               string
-		blurred            bool
-		mine, beyond, team float64
-		want               float64
-	}{
-		{"a usual difference", true, 1, 0, 108, 108},
-		{"a large one", true, 1, 0, 500, 110},
-		{"outside the own rows", true, 1, 90, 500, 200},
-		{"the row of somebody else", true, 0, 0, 500, 500},
-		{"real rows have shown the team's worth", false, 1, 0, 500, 500},
-	} {
-		own := vote.Ballot{Number: 100, Margin: 10, ExtraMargin: c.beyond, OwnRowScore: c.mine, Weight: 1}
-		got := answer(weight.Formula{FromGroupMeans: c.blurred}, ballots{own, {Number: c.team, Weight: 9}}).Number
-		if math.Abs(got-c.want) > 1e-9 {
-			t.Errorf("%s: got %v, want %v", c.name, got, c.want)
-		}
-	}
-}
-
-func TestShiftBoundUsesOverallMarginNotRowMargin(t *testing.T) {
-	own := vote.Ballot{Number: 100, Margin: 200, OverallMargin: 10, OwnRowScore: 1, Weight: 1}
-	got := answer(weight.Formula{FromGroupMeans: true}, ballots{own, {Number: 500, Weight: 9}}).Number
-	if math.Abs(got-110) > 1e-9 {
-		t.Errorf("got %v, want 110", got)
-	}
-}
-
 // randomTeam returns ballots of which the first is the own one, for labels or for a number.
 func randomTeam(random *rand.Rand) (weight.Formula, ballots) {
 	f := weight.Formula{Labels: []int{0, 2, 5}[random.IntN(3)], Power: 1 + random.Float64(), SelfWeight: random.Float64()}
-	f.FromGroupMeans = random.IntN(2) == 0
 	all := make(ballots, 1+random.IntN(6))
 	for i := range all {
 		b := vote.Ballot{Weight: random.ExpFloat64(), TableID: random.IntN(3)}

@@ -11,7 +11,7 @@ import (
 // value is the rule for classification.
 type Fading struct {
 	OutlierDensity float64 `json:"outlier_density,omitempty"` // replaces minOwnDensity unless 0: see ValidationSet.OutlierDensity
-	ShiftShare     float64 `json:"shift_share,omitempty"`     // the share of the self weight that ValidationSet.RaiseForShift added
+	ShiftShare     float64 `json:"shift_share,omitempty"`     // the share of the self weight that ValidationSet.RaiseForCentroids added
 }
 
 // OwnRowScore returns how much a row resembles this node's training rows, from 0 to 1. It scales the whole self weight.
@@ -33,11 +33,16 @@ func (e ValidationSet) OutlierDensity() float64 {
 	return min(minOwnDensity, max(sorted[int(outlierShare*float64(len(sorted)))], tiny))
 }
 
-// RaiseForShift corrects a self weight that was fitted on cluster means. Means show whether teammates predict too high or
+// RaiseForCentroids corrects a self weight that was fitted on centroids. They show whether teammates predict too high or
 // too low, but hide how they err within a cluster, and they err more the more their features differ from this node's. So
-// the share covariateShift of the team's part goes to this node. shiftShare is the added share of the raised weight.
-func (e ValidationSet) RaiseForShift(fitted float64) (raised, shiftShare float64) {
-	added := e.covariateShift() * (1 - fitted)
+// the share covariateShift of the team's part goes to this node. The rest is halved, unless this node's table is so small
+// that its own model is the greater risk. shiftShare is the added share of the raised weight.
+func (e ValidationSet) RaiseForCentroids(fitted float64, hasSmallTable bool) (raised, shiftShare float64) {
+	kept := 1 - e.covariateShift()
+	if !hasSmallTable {
+		kept *= keptOnCentroids
+	}
+	added := (1 - kept) * (1 - fitted)
 	return fitted + added, added / max(fitted+added, tiny)
 }
 

@@ -30,10 +30,22 @@ func TestCovariateShiftRaisesTheSelfWeightOnOwnRows(t *testing.T) {
 		{"the same row with --for me", setWithDensities(1, 3), 0.5, true, 0.6},
 	} {
 		f, row := weight.Formula{ForMe: c.forMe}, weight.Location{OwnDensity: c.rowDensity}
-		f.SelfWeight, f.ShiftShare = c.training.RaiseForShift(0.2)
+		f.SelfWeight, f.ShiftShare = c.training.RaiseForCentroids(0.2, true)
 		own := vote.Ballot{Number: 1, Weight: 1, OwnRowScore: f.OwnRowScore(row), Foreignness: row.Foreignness()}
 		if got := answer(f, ballots{own, {Number: 0, Weight: 9}}).Number; math.Abs(got-c.want) > 1e-9 {
 			t.Errorf("%s: the self weight is %v, want %v", c.name, got, c.want)
+		}
+	}
+}
+
+func TestCentroidsMoveALargeTableHalfAsFar(t *testing.T) {
+	for density, want := range map[float64]float64{1: 0.6, 0.5: 0.4} { // the row is this node's, or may be a teammate's
+		var f weight.Formula
+		f.SelfWeight, f.ShiftShare = setWithDensities(0.5, 1.55).RaiseForCentroids(0.2, false)
+		row := weight.Location{OwnDensity: density}
+		own := vote.Ballot{Number: 1, Weight: 1, OwnRowScore: f.OwnRowScore(row), Foreignness: row.Foreignness()}
+		if got := answer(f, ballots{own, {Number: 0, Weight: 9}}).Number; math.Abs(got-want) > 1e-9 {
+			t.Errorf("at the density %v, the self weight is %v, want %v", density, got, want)
 		}
 	}
 }

@@ -31,7 +31,7 @@ func (e ValidationSet) FitSelfWeight(team []vote.Result) float64 {
 		own, ballots := make([]float64, len(residuals[k])), row.Ballots()
 		for i, share := range selfShares(ballots, 0, false) {
 			if share > 0 {
-				floats.AddScaled(own, share, row.residuals(ballots[i].Probabilities, ballots[i].Number))
+				floats.AddScaled(own, share, row.residuals(vote.Pooled(ballots, i), ballots[i].Number))
 			}
 		}
 		directions[k] = floats.SubTo(own, residuals[k], own)
@@ -86,12 +86,12 @@ func posteriorMean(measured, variance, none float64) float64 {
 	return stat.Mean(parts, chances)
 }
 
-// Compare returns 1 if the ensemble's predictions are significantly better than this node's votes, -1 if they are worse, and
-// otherwise 0. It is a paired test of squared errors. Duplicates, or rows of one person, are summed into one sample.
-func (e ValidationSet) Compare(team []vote.Result) int {
+// FavoursEnsemble reports whether the ensemble's predictions have a significantly lower squared error than this node's
+// votes, which is what FitSelfWeight minimises. Duplicates, or rows of one person, are summed into one sample.
+func (e ValidationSet) FavoursEnsemble(team []vote.Result) bool {
 	gains, indexOfCase := make([]float64, 0, len(e)), map[int]int{}
 	for k, row := range e {
-		own := row.residuals(row.Votes[0].Probabilities, row.Votes[0].Number)
+		own := row.residuals(row.Votes[0].ForPooling(), row.Votes[0].Number)
 		all := row.residuals(team[k].Shares, team[k].Number)
 		gain := floats.Dot(own, own) - floats.Dot(all, all)
 		if index, ok := indexOfCase[row.Case]; ok {
@@ -103,13 +103,7 @@ func (e ValidationSet) Compare(team []vote.Result) int {
 		}
 		gains = append(gains, gain)
 	}
-	switch gain := ZScore(gains); {
-	case gain > significantZ:
-		return 1
-	case gain < -significantZ:
-		return -1
-	}
-	return 0
+	return ZScore(gains) > significantZ
 }
 
 // ZScore returns the mean of values divided by its standard error, or 0 for fewer than two values.
@@ -119,15 +113,6 @@ func ZScore(values []float64) float64 {
 	}
 	mean, deviation := stat.MeanStdDev(values, nil)
 	return mean / max(stat.StdErr(deviation, float64(len(values))), tiny)
-}
-
-// OwnPredictions returns the predictions of this node's model alone.
-func (e ValidationSet) OwnPredictions() []vote.Result {
-	own := make([]vote.Result, len(e))
-	for k, row := range e {
-		own[k] = vote.Result{Label: row.Votes[0].Label, Number: row.Votes[0].Predicted()}
-	}
-	return own
 }
 
 // PersonalPredictions returns the ensemble's predictions as with --for me: this node's own vote gets its full extra

@@ -38,7 +38,7 @@ func (e ValidationSet) errorProducts(voters []int) (products [][]float64, rows i
 		}
 		rows++
 		for i, j := range voters {
-			errors[i] = append(errors[i], row.residuals(row.Votes[j].Probabilities, row.Votes[j].Number)...)
+			errors[i] = append(errors[i], row.residuals(row.Votes[j].ForPooling(), row.Votes[j].Number)...)
 		}
 	}
 	for _, a := range errors {

@@ -48,7 +48,7 @@ func (e ValidationSet) likelihoods() [][]float64 {
 			case row.Label < 0:
 				likelihoods[k] = append(likelihoods[k], math.Exp2(-math.Abs(b.Number-row.Number)/medianError))
 			default:
-				likelihoods[k] = append(likelihoods[k], b.Probabilities[row.Label])
+				likelihoods[k] = append(likelihoods[k], b.ForPooling()[row.Label])
 			}
 		}
 	}

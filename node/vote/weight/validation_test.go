@@ -62,8 +62,7 @@ func TestAlwaysWrongVoterNeverGainsWeight(t *testing.T) {
 				set[k].Votes = append(set[k].Votes, b)
 			}
 		}
-		team := set.EnsemblePredictions(weight.Formula{Labels: labels})
-		if trust := set.FitWeights(voters); trust[wrong] > 1 || wrong == 0 && set.Compare(team) < 0 {
+		if trust := set.FitWeights(voters); trust[wrong] > 1 {
 			t.Fatalf("voter %d is always wrong, and the trust is %v: %+v", wrong, trust, set)
 		}
 		credit := set.Credit(voters, 1)
@@ -79,12 +78,12 @@ func TestFitSelfWeightAndCompareWithTeam(t *testing.T) {
 		rows             int
 		ownOff, teamBias float64
 		least, most      float64
-		verdict          int
+		isTeamBetter     bool
 	}{
-		{"the team has other numbers", 30, 0.3, 5, 0.9, 1, -1},
-		{"the own model is poor", 300, 2, 0, 0, 0.1, 1},
-		{"both are as wrong, in other ways", 3000, 1, 1, 0.4, 0.6, 0},
-		{"a small difference on few rows", 20, 0.2, 0.2, 0, 0.4, 0},
+		{"the team has other numbers", 30, 0.3, 5, 0.9, 1, false},
+		{"the own model is poor", 300, 2, 0, 0, 0.1, true},
+		{"both are as wrong, in other ways", 3000, 1, 1, 0.4, 0.6, false},
+		{"a small difference on few rows", 20, 0.2, 0.2, 0, 0.4, false},
 	} {
 		random := rand.New(rand.NewPCG(1, 1))
 		set, team := make(weight.ValidationSet, c.rows), make([]vote.Result, c.rows)
@@ -93,13 +92,13 @@ func TestFitSelfWeightAndCompareWithTeam(t *testing.T) {
 			set[k] = weight.Row{Label: -1, Number: random.NormFloat64(), Votes: ballots{own}, Density: []float64{2}}
 			team[k].Number = c.teamBias
 		}
-		if part := set.FitSelfWeight(team); part < c.least || part > c.most || set.Compare(team) != c.verdict {
-			t.Errorf("%s: the own part is %.2f, and the verdict %d", c.name, part, set.Compare(team))
+		if part := set.FitSelfWeight(team); part < c.least || part > c.most || set.FavoursEnsemble(team) != c.isTeamBetter {
+			t.Errorf("%s: the own part is %.2f, and the team is better: %v", c.name, part, set.FavoursEnsemble(team))
 		}
 	}
 }
 
-func TestCompareAccountsForRepeatedRowsOfAPerson(t *testing.T) {
+func TestFavoursEnsembleAccountsForRepeatedRowsOfAPerson(t *testing.T) {
 	const persons, rowsOfEach, teams = 60, 10, 200
 	verdicts := func(teamOff float64) (reported int) {
 		for seed := range uint64(teams) {
@@ -113,7 +112,7 @@ func TestCompareAccountsForRepeatedRowsOfAPerson(t *testing.T) {
 					team = append(team, joint)
 				}
 			}
-			if set.Compare(team) != 0 {
+			if set.FavoursEnsemble(team) {
 				reported++
 			}
 		}

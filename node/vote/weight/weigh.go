@@ -20,6 +20,8 @@
 package weight
 
 import (
+	"slices"
+
 	"caucus/node/api"
 	"caucus/node/vote"
 )
@@ -81,10 +83,15 @@ func (c Combiner) Neutral(ballots []vote.Ballot) vote.Result {
 	case c.Method == api.Majority:
 		return vote.Majority(ballots, c.Labels)
 	}
-	result := vote.Soft(ballots, c.Labels)
-	if c.Method == api.Learnt && len(ballots) > 1 {
-		c.Sharpen(result.Shares, ballots, result.Weights)
+	if c.Method != api.Learnt || len(ballots) < 2 {
+		return vote.Soft(ballots, c.Labels)
 	}
+	ballots = slices.Clone(ballots)
+	for i := range ballots {
+		ballots[i].Probabilities = ballots[i].ForPooling()
+	}
+	result := vote.Soft(ballots, c.Labels)
+	c.Sharpen(result.Shares, ballots, result.Weights)
 	return result
 }
 

@@ -4,13 +4,15 @@ import { el, groupBy, line, percent, place, svg, table, whole } from "./dom.js";
 import { term } from "./terms.js";
 
 /**
- * @typedef {{name: string, verdict?: string, alone: number, together: number, number?: boolean, offline?: boolean}} Gain
+ * @typedef {{name: string, verdict?: string, metric?: string, metric_alone?: number, metric_together?: number, offline?: boolean}} Gain
  * @typedef {{place: (score: number) => number, ticks: {text: string, place: number}[]}} Scale
  */
 
 const leastSpan = 0.2; // of the axis, as a share of the highest score, so that a tiny difference looks tiny
 const margin = 0.04; // for the outermost labels, as a share of the width
 const tolerance = 1e-6; // in steps; a score on a tick needs no further one
+/** @type {Record<string, string>} */
+const metricNames = { auc: "AUC", balanced_accuracy: "Balanced accuracy", accuracy: "Accuracy", rmse: "RMSE", mae: "MAE" };
 const shortNumber = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
 
 /**
@@ -21,8 +23,9 @@ const shortNumber = new Intl.NumberFormat("en", { notation: "compact", maximumSi
 export function gainsChart(gains, [, ...cells]) {
   const members = gains.map((gain, i) => ({ gain, texts: cells[i] }));
   const reporting = members.filter(({ gain }) => gain.verdict);
-  const isNumber = gains.some((gain) => gain.number);
-  const scale = scaleFor(reporting.flatMap(({ gain }) => [gain.alone, gain.together]), isNumber);
+  const metric = reporting[0].gain.metric ?? ""; // as in the headings of cells
+  const isNumber = ["rmse", "mae"].includes(metric);
+  const scale = scaleFor(reporting.flatMap(({ gain }) => scoresOf(gain)), metric.endsWith("accuracy"));
   const title = "Each member on its own rows";
   const heads = ["Name", axis(scale), dotted("alone", "Alone"), dotted("together", "Together"), "Rows", "Verdict"];
   const chart = table(title, heads, reporting.map(({ gain, texts: [name, rows, alone, together] }) => [
@@ -36,9 +39,12 @@ export function gainsChart(gains, [, ...cells]) {
   const silent = groupBy(members.filter(({ gain }) => !gain.verdict), ({ texts }) => texts.at(-1) ?? "");
   for (const [remark, same] of silent) addFootRow(chart, remark, same.map(({ gain }) => gain.name));
   return el("div", { id: "gains" },
-    chartTitle(title, term(isNumber ? "MAE" : "Accuracy"), ", as each member reports it.", isNumber && " Lower is better."),
+    chartTitle(title, term(metricNames[metric]), ", as each member reports it.", isNumber && " Lower is better."),
     el("div", { class: "scores gains" }, chart));
 }
+
+/** @param {Gain} gain */
+const scoresOf = (gain) => [gain.metric_alone ?? 0, gain.metric_together ?? 0];
 
 /**
  * chartTitle returns the heading of a chart, with a few words beside it.
@@ -63,10 +69,10 @@ export function addFootRow(chart, reason, members) {
 /**
  * scaleFor returns an axis between the round numbers around some scores. Dots need no zero, unlike bars.
  * @param {number[]} scores
- * @param {boolean} isNumber
+ * @param {boolean} isPercent
  * @returns {Scale}
  */
-function scaleFor(scores, isNumber) {
+function scaleFor(scores, isPercent) {
   const highest = Math.max(...scores, 0) || 1;
   const lowest = Math.min(...scores, highest * (1 - leastSpan));
   const [first, second] = roundTicks(lowest, highest);
@@ -76,7 +82,7 @@ function scaleFor(scores, isNumber) {
   /** @param {number} score */
   const placeOf = (score) => margin + ((1 - 2 * margin) * (score / step - from)) / steps;
   const ticks = Array.from({ length: steps + 1 }, (_, i) => (from + i) * step)
-    .map((score) => ({ text: isNumber ? shortNumber.format(score) : percent(score, 2), place: placeOf(score) }));
+    .map((score) => ({ text: isPercent ? percent(score, 2) : shortNumber.format(score), place: placeOf(score) }));
   return { place: placeOf, ticks };
 }
 
@@ -96,12 +102,11 @@ const dotted = (dot, text) => el("span", { class: `key ${dot}` }, text);
  * @param {Gain} gain
  * @param {Scale} scale
  */
-function dumbbell({ alone, together, verdict }, scale) {
-  const from = scale.place(alone);
-  const to = scale.place(together);
+function dumbbell(gain, scale) {
+  const [from, to] = scoresOf(gain).map(scale.place);
   /** @type {(name: string, x: number, r: number) => SVGElement} */
   const dot = (name, x, r) => svg("circle", { class: name, cx: `${100 * x}%`, cy: "50%", r });
-  return svg("svg", { class: "dumbbell", "data-verdict": verdict, "aria-hidden": "true" },
+  return svg("svg", { class: "dumbbell", "data-verdict": gain.verdict, "aria-hidden": "true" },
     svg("g", { class: "grid" }, scale.ticks.map((tick) => line(tick.place, 0, tick.place, 1))),
     line(from, 0.5, to, 0.5),
     dot("alone", from, 6),

@@ -97,6 +97,7 @@ function scores({ cells, joint, anyone }, titles) {
     const likely = kind === "baseline" ? "" : text.likely, answered = Number(text.rows ?? joint.counted);
     return [
       el("span", { class: COLOURS[kind] }, whole(`${label ?? name}${anyone && kind === "joint" ? " (for your rows)" : ""}`), model && model !== name && el("small", { class: "muted" }, whole(model)),
+        kind === "member" && !text.weight && el("small", { class: "muted" }, "offline"),
         answered !== joint.counted && el("small", { class: "muted" }, answered === 1 ? "1 row" : `${count(answered)} rows`)),
       bar([[length, COLOURS[kind]]], likely ? [line(low, 0.5, high, 0.5)] : []),
       ...titles.map((title) => (title === "likely" ? likely : text[title]) ?? ""),
@@ -106,7 +107,7 @@ function scores({ cells, joint, anyone }, titles) {
     term(label[0].toUpperCase() + label.slice(1)));
   const chart = table("Scores", ["Name", "Line: 95%\u00a0CI", ...heads], rows);
   if (unscored.length > 0) {
-    addFootRow(chart, "not scored", unscored.map(({ name, text }) => [name, el("small", null, ` (weight\u00a0${text.weight})`)]));
+    addFootRow(chart, "not scored", unscored.map(({ name, text }) => [name, el("small", null, text.weight ? ` (weight\u00a0${text.weight})` : " (offline)")]));
   }
   return el("div", { class: "scores" }, chart);
 }

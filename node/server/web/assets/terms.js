@@ -8,6 +8,7 @@ const explanations = {
   rmse: "Root mean squared error. It punishes large errors more than MAE does. Lower is better.",
   "r\u00b2": "The share of the target\u2019s variance that is explained. 1 is perfect.",
   auc: "Area under the ROC curve. 1 is perfect, and 0.5 is chance.",
+  "balanced accuracy": "The mean recall of the classes, so that a rare class counts as much as a common one.",
   "95% ci": "95% confidence interval: how much the score could differ on other rows.",
   baseline: "The score of always predicting the most common class, or the median.",
   weight: "A member\u2019s share in the ensemble prediction.",

@@ -1,7 +1,6 @@
 // The top of the tab "Scores": whether the team beats this node's model, and the one thing to do about it.
 import { sentences } from "./advice.js";
-import { count, el, fill, prose, sentence } from "./dom.js";
-import { rounded } from "./number.js";
+import { el, fill, prose, sentence } from "./dom.js";
 import { clearOutcome } from "./outcome.js";
 import { change, watchSetup } from "./settings.js";
 
@@ -15,17 +14,10 @@ import { change, watchSetup } from "./settings.js";
  * @property {string} [advice] the end of text
  * @property {Advice} [fix] the end of advice
  * @property {number} [rows]
- * @property {number} [alone]
- * @property {number} [together]
- * @property {boolean} [number]
  */
 
 /** @type {Record<string, string>} by the node's verdict, or by its state until it has one */
 const answers = { better: "Yes.", worse: "No.", unknown: "Not clear.", measuring: "Not measured yet.", "not measured": "Not measured." };
-
-// The node rounds 62.5% to 62%, and the leaderboard below has its figures.
-const halfEven = { maximumFractionDigits: 0, roundingMode: "halfEven" };
-const wholeNumber = new Intl.NumberFormat("en", halfEven);
 
 const sendElsewhere = "To score teammates on your rows, let this node send them. This page cannot change its settings.";
 
@@ -55,23 +47,12 @@ export function showWorth(worth) {
 }
 
 /**
- * reason returns what the verdict rests on, without the fix. The node's whole text states the verdict again, so it is
- * used only if it says more: why nothing was measured, or how the ensemble errs.
+ * reason returns the node's text without the fix, and without the sentence that repeats the verdict.
  * @param {Worth} worth
  */
 function reason(worth) {
-  const withoutFix = (text = "") => text.replace(worth.fix?.text ?? "", "").replace(/\s+\.?$/, "");
-  if (worth.state !== "measured" || worth.verdict === "worse") return withoutFix(worth.text);
-  if (!worth.rows) return withoutFix(worth.advice ?? worth.text);
-  return `${figures(worth)} ${withoutFix(worth.advice)}`.trim();
-}
-
-/** @param {Worth} worth */
-function figures({ rows = 0, alone = 0, together = 0, number: isNumber }) {
-  /** @param {number} score */
-  const text = (score) => (isNumber ? rounded(score, score / 10) : `${wholeNumber.format(100 * score)}%`);
-  const metric = isNumber ? "MAE" : "accuracy";
-  return `On ${count(rows)} of your own rows: ${metric} ${text(alone)} for your model, ${text(together)} for the ensemble.`;
+  const text = worth.rows ? `${worth.text.split(". ")[0]}.` : worth.advice ?? worth.text;
+  return text.replace(worth.fix?.text ?? "", "").replace(/\s+\.?$/, "");
 }
 
 /**
