@@ -93,7 +93,7 @@ func (p *fetchWriter) Write(b []byte) (n int, err error) {
 }
 
 // serveFetch answers a peer's Fetch request.
-func (m *Manager) serveFetch(peer identity.ID, stream net.Conn) {
+func (m *Manager) serveFetch(s *session, stream net.Conn) {
 	in := bufio.NewReader(stream)
 	length, err := binary.ReadUvarint(in)
 	if err != nil || length > maxHave+100 {
@@ -103,7 +103,8 @@ func (m *Manager) serveFetch(peer identity.ID, stream net.Conn) {
 	request := make([]byte, length)
 	_, err = io.ReadFull(in, request)
 	topic, have, _ := bytes.Cut(request, []byte("\n"))
-	if handle := m.fetches[string(topic)]; err != nil || handle == nil || handle(peer, have, &fetchWriter{Conn: stream}) != nil {
+	reply := &fetchWriter{Conn: pacedStream{stream, s}}
+	if handle := m.fetches[string(topic)]; err != nil || handle == nil || handle(s.peer, have, reply) != nil {
 		reset(stream) // tells the peer that the data is incomplete
 	}
 	stream.Close()

@@ -284,6 +284,7 @@ func (m *Manager) multiplex(ctx context.Context, conn net.Conn, s *session) (err
 	config.MaxIncomingStreams = MaxSessions + 16 // enough to relay to everybody
 	config.MaxStreamWindowSize = config.InitialStreamWindowSize
 	s.answering, s.unsent = semaphore.NewWeighted(maxMemory), semaphore.NewWeighted(maxMemory)
+	s.pace = &pace{}
 	if m.config.Tap != nil {
 		conn = tapped{conn, m.config.Tap()}
 	}
@@ -302,7 +303,7 @@ func (m *Manager) multiplex(ctx context.Context, conn net.Conn, s *session) (err
 		first, err = s.AcceptStream()
 	}
 	if err == nil {
-		s.rpc = m.newRPCStream(s, first)
+		s.rpc = m.newRPCStream(s, pacedStream{first, s})
 		s.rpc.express = express
 	}
 	return err

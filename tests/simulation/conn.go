@@ -109,7 +109,7 @@ func (c *conn) Write(p []byte) (int, error) {
 		c.process.capture(c, p)
 	}
 	size := len(p)
-	if c.peer.line.rate > 0 {
+	if c.peer.line.queue != nil {
 		size = segmentSize
 	}
 	for data := range slices.Chunk(bytes.Clone(p), size) {

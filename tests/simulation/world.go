@@ -43,8 +43,7 @@ type World struct {
 // A line is a one-way network link from one host to another. The opposite direction is a separate line.
 type line struct {
 	delay time.Duration
-	rate  int         // bytes per second; 0 means no limit
-	free  time.Time   // when the line has sent all bytes so far at that rate
+	queue *queue      // nil unless the line is throttled
 	cut   *time.Timer // set while the line is cut; times out its connections when it fires
 }
 
@@ -151,22 +150,31 @@ func (w *World) Delay(from, to *Host, delay time.Duration) {
 	w.line(from, to).delay = delay
 }
 
-// Throttle limits the bandwidth from one host to another. The excess waits in a queue without a limit.
-func (w *World) Throttle(from, to *Host, bitsPerSecond int) {
+// A queue is a bottleneck that some lines share. It has no limit, and keeps the order of all their bytes, as a tunnel does.
+type queue struct {
+	bitsPerSecond int
+	empty         time.Time // when it has sent all bytes so far
+}
+
+// Throttle limits the total bandwidth from one host to some others.
+func (w *World) Throttle(bitsPerSecond int, from *Host, to ...*Host) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.line(from, to).rate = bitsPerSecond / 8
+	shared := &queue{bitsPerSecond: bitsPerSecond}
+	for _, h := range to {
+		w.line(from, h).queue = shared
+	}
 }
 
 // arrival takes the line for some bytes, and returns when they arrive.
 func (l *line) arrival(size int) time.Time {
-	if now := time.Now(); l.free.Before(now) {
-		l.free = now
+	q := l.queue
+	if q == nil {
+		return time.Now().Add(l.delay)
 	}
-	if l.rate > 0 {
-		l.free = l.free.Add(time.Duration(size) * time.Second / time.Duration(l.rate))
-	}
-	return l.free.Add(l.delay)
+	wait := max(0, time.Until(q.empty))
+	q.empty = time.Now().Add(wait + time.Duration(8*size)*time.Second/time.Duration(q.bitsPerSecond))
+	return q.empty.Add(l.delay)
 }
 
 // Cut stops all bytes between two hosts, until Mend.

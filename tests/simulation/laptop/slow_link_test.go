@@ -60,6 +60,16 @@ func newNoisyTeam(t *simulation.T, isRelayed bool) (team []*laptop.Laptop) {
 	return team
 }
 
+func throttleUplink(t *simulation.T, l *laptop.Laptop, team []*laptop.Laptop) {
+	var others []*simulation.Host
+	for _, other := range team {
+		if other != l {
+			others = append(others, other.Host)
+		}
+	}
+	t.Throttle(64_000, l.Host, others...)
+}
+
 // slowJobs each send much data between bo and the others, and fail the test if some of it is missing.
 var slowJobs = map[string]func(t *simulation.T, bo *laptop.Laptop){
 	"batch": func(t *simulation.T, bo *laptop.Laptop) {
@@ -107,19 +117,19 @@ func TestSlowLinkLosesNoVote(t *testing.T) {
 	networks := []struct {
 		name      string
 		isRelayed bool
-		slow      [][2]int // from and to, as indexes in the team
+		slow      []int // the members with a slow uplink, as indexes in the team
 	}{
-		{"own uplink", false, [][2]int{{1, 0}, {1, 2}, {1, 3}}},
-		{"both directions", false, [][2]int{{1, 2}, {2, 1}}},
-		{"own uplink to a relay", true, [][2]int{{1, 0}}},
-		{"uplink of a relay", true, [][2]int{{0, 1}, {0, 2}, {0, 3}}},
+		{"own uplink", false, []int{1}},
+		{"all uplinks", false, []int{0, 1, 2, 3}},
+		{"own uplink to a relay", true, []int{1}},
+		{"uplink of a relay", true, []int{0}},
 	}
 	for _, network := range networks {
 		for name, job := range slowJobs {
 			simulation.RunCase(t, network.name+", "+name, func(t *simulation.T) {
 				team := newNoisyTeam(t, network.isRelayed)
-				for _, line := range network.slow {
-					t.Throttle(team[line[0]].Host, team[line[1]].Host, 64_000)
+				for _, i := range network.slow {
+					throttleUplink(t, team[i], team)
 				}
 				job(t, team[1])
 				expectNobodyWasOffline(t, team)
@@ -133,11 +143,9 @@ func TestSlowLinkDeliversLentModel(t *testing.T) {
 		simulation.RunCase(t, name, func(t *simulation.T) {
 			team := newNoisyTeam(t, isRelayed)
 			bo, cy := team[1], team[2]
-			for _, l := range []*laptop.Laptop{team[0], bo, team[3]} {
-				t.Throttle(cy.Host, l.Host, 64_000)
-			}
+			throttleUplink(t, cy, team)
 			mustServe(t, cy, "--name", "cy", "--model", "randforest", "--lend")
-			time.Sleep(2 * time.Minute)
+			time.Sleep(5 * time.Minute)
 			expectNobodyWasOffline(t, team)
 			cy.Kill()
 			time.Sleep(time.Minute)
