@@ -57,14 +57,15 @@ func (s *Store) forSaving(rows []Packed) []Packed {
 		open[i] = i
 	}
 	for series := 0; series <= last && len(open) > 0; series++ {
-		named := s.withIDs(table.Pick(rows, open), series)
+		openRows := table.Pick(rows, open)
 		found := make([]int, len(open))
-		for k, row := range named {
-			found[k] = positions[s.id(row)]
+		for k, id := range s.idsIn(series, openRows) {
+			found[k] = positions[id]
 		}
-		if !isRepeat(table.Pick(rows, open), found, len(s.own), chance) {
+		if !isRepeat(openRows, found, len(s.own), chance) {
 			continue
 		}
+		named := s.withIDs(openRows, series)
 		isFirstRepeat := len(open) == len(rows) // the new rows join this series
 		var rest []int
 		for k, i := range open {
@@ -135,6 +136,27 @@ func seriesOf(row Packed) int {
 	return series
 }
 
+// seriesID returns the id of the nth of some equal rows, in a series after the first.
+func (s *Store) seriesID(series int, row Packed, nth int) string {
+	return strconv.Itoa(series) + rowmatch.SecretID(s.idKey, fmt.Sprint(series, row.content), nth)
+}
+
+// idsIn returns the ids that withIDs gives to a table's rows. For a later series, it saves repacking them.
+func (s *Store) idsIn(series int, rows []Packed) (ids []string) {
+	if series == 0 {
+		for _, row := range s.withIDs(rows, 0) {
+			ids = append(ids, s.id(row))
+		}
+		return ids
+	}
+	seen := map[string]int{}
+	for _, row := range rows {
+		seen[row.content]++
+		ids = append(ids, s.seriesID(series, row, seen[row.content]))
+	}
+	return ids
+}
+
 // withIDs removes the --drop columns. It adds the id where the remaining cells would not give it: to rows that have lost a
 // column, to equal rows, which are separate observations, and to all of a later series.
 func (s *Store) withIDs(rows []Packed, series int) []Packed {
@@ -148,8 +170,7 @@ func (s *Store) withIDs(rows []Packed, series int) []Packed {
 		case row.apart != "":
 			kept[i] = kept[i].withApart(ml.Text(row.apart))
 		case series > 0:
-			id := strconv.Itoa(series) + rowmatch.SecretID(s.idKey, fmt.Sprint(series, row.content), nth)
-			kept[i] = kept[i].withApart(ml.Text(id))
+			kept[i] = kept[i].withApart(ml.Text(s.seriesID(series, row, nth)))
 		case nth > 1 || kept[i].key != row.key:
 			kept[i] = kept[i].withApart(ml.Text(idOf(row, nth)))
 		}
