@@ -41,6 +41,13 @@ def descendants_seconds() -> float:
     return ended.children_user + ended.children_system + ticks / os.sysconf("SC_CLK_TCK")
 
 
+def has_started(process: pathlib.Path) -> bool:
+    """Report whether it runs its own program. Until then, it has its parent's memory."""
+    with contextlib.suppress(OSError):  # it has ended
+        return (process / "cmdline").read_bytes() != (SELF / "cmdline").read_bytes()
+    return False
+
+
 def peak_megabytes(process: pathlib.Path) -> float:
     with contextlib.suppress(OSError):  # it has ended
         if peak := re.search(r"VmHWM:\s+(\d+)", (process / "status").read_text()):
@@ -68,7 +75,7 @@ def measure(work: Callable[[], object], includes_self: bool) -> Usage:
         """Sample the peaks, since the getrusage of a child includes its parent's memory."""
         nonlocal watcher_seconds
         while not done.wait(0.02):
-            peaks.extend(map(peak_megabytes, descendants()))
+            peaks.extend(map(peak_megabytes, filter(has_started, descendants())))
         watcher_seconds = time.thread_time()
 
     watcher = threading.Thread(target=watch)
