@@ -10,7 +10,7 @@ CHECKOUT = OMP_NUM_THREADS=1 PYTHONPATH="$(CURDIR)/python" CAUCUS_BIN="$(or $(CA
 # $(call measure,PACKAGE,TEST) runs a benchmark in its folder, where go test shows what it prints.
 measure = go test -C $(1) -tags bench -timeout 1h -run '^$(2)$$'
 
-.PHONY: help up build docs wheel release test test-all test-python pretrained python-lock lint-python engines scoring growth interop interop-lock simulate fuzz faults many vet lint lint-page images joint owners helps contest peers peers-lock speed bench test-compose
+.PHONY: help up build docs wheel release test test-all test-python pretrained python-lock lint-python engines scoring growth interop interop-lock simulate fuzz faults many vet lint lint-page images joint owners helps verdicts tail contest peers peers-lock speed bench test-compose
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -114,6 +114,12 @@ owners: ## compare the ensemble with each owner's model on that owner's rows: ma
 
 helps: ## measure when a team helps, for the table in the README: make helps RDATASETS=CLONE
 	go run ./bench/owners -helps $(RDATASETS)
+
+verdicts: ## check the verdicts "better" and "worse" against new rows: make verdicts RDATASETS=CLONE
+	go run ./bench/owners -verdicts $(RDATASETS)
+
+tail: $(BINARY) ## compare how often a team of notebooks loses, against soft voting and stacking; needs uv: make tail RDATASETS=CLONE [TEAMS=10]
+	$(CHECKOUT) python/tools/stack current python bench/tail.py $(RDATASETS) $(or $(TEAMS),10)
 
 contest: build ## compare a competition team of notebooks with stacking joined on the id; needs scikit-learn and pandas: make contest TABLES=FOLDER [WITHOUT_ID=1]
 	PYTHONPATH=python CAUCUS_BIN="$(CURDIR)/bin/caucus" python3 bench/contest.py $(TABLES) $(if $(WITHOUT_ID),--without-id)

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"log"
 	"maps"
@@ -55,13 +54,10 @@ const (
 type helps struct {
 	lines  []string
 	ratios map[string]*[columns][]float64
-
-	gainers, toldGainers int            // members who gain 5% with sent rows, and those of them who are told so
-	given, confirmed     map[string]int // the verdicts with sent rows
 }
 
 func measureHelps(rdatasets string) {
-	h := helps{ratios: map[string]*[columns][]float64{}, given: map[string]int{}, confirmed: map[string]int{}}
+	h := helps{ratios: map[string]*[columns][]float64{}}
 	for _, p := range publics {
 		for seed := range uint64(2) {
 			log.Printf("%s, split %d", p.path, seed+1)
@@ -77,10 +73,6 @@ func measureHelps(rdatasets string) {
 			fmt.Printf("  %.2f (%.2f)", stat.GeometricMean(ratios, nil), slices.Max(ratios))
 		}
 		fmt.Println()
-	}
-	fmt.Printf("With --send-rows, %d of the %d cases that gain 5%% are told so.\n", h.toldGainers, h.gainers)
-	for _, verdict := range []string{api.Better, api.Worse} {
-		fmt.Printf("%d nodes say %s, and the new rows agree for %d\n", h.given[verdict], verdict, h.confirmed[verdict])
 	}
 }
 
@@ -111,14 +103,14 @@ func deal(all teams.Rows, site string) []dealt {
 		{[]string{"knn", "randforest", "svm"}, times(first, 3), times(asked, 3), []string{knnLine, "", ""}},
 		{auto, parts(30, 100, 500), times(asked, 3), []string{"30 rows", "100 rows", "500 rows"}},
 		{auto, parts(100, 100, 100, 100), times(asked, 4), slices.Repeat([]string{"an equal part"}, 4)},
-		dealSites(all, site),
+		dealSites(all, site, 120, 150),
 	}
 }
 
 const knnLine, bestLine = "knn on one table", "the best on that"
 
-// dealSites makes a team of the four largest sites. Each trains on up to 120 of its rows, and predicts up to 150 others.
-func dealSites(all teams.Rows, site string) dealt {
+// dealSites makes a team of the four largest sites. Each trains on up to half of its rows, and predicts others.
+func dealSites(all teams.Rows, site string, maxLearnt, maxAsked int) dealt {
 	column, rowsOf := all.Index(site), map[string][]int{}
 	for i, row := range all.Cells {
 		rowsOf[row[column]] = append(rowsOf[row[column]], i)
@@ -129,17 +121,17 @@ func dealSites(all teams.Rows, site string) dealt {
 	for _, name := range sites[:min(4, len(sites))] {
 		rows := all.Pick(rowsOf[name]).Without(site)
 		half := len(rows.Cells) / 2
-		d.learnt = append(d.learnt, rows.Part(0, min(half, 120)))
-		d.asked = append(d.asked, rows.Part(half, half+min(half, 150)))
+		d.learnt = append(d.learnt, rows.Part(0, min(half, maxLearnt)))
+		d.asked = append(d.asked, rows.Part(half, half+min(half, maxAsked)))
 		d.lineOfEachNode = append(d.lineOfEachNode, "one site")
 	}
 	return d
 }
 
 func (h *helps) measure(setup teams.Setup, d dealt) {
-	plain, _ := d.errors(setup)
+	plain := d.errors(setup)
 	setup.SendRows = true
-	sending, verdicts := d.errors(setup)
+	sending := d.errors(setup)
 	anyone := slices.Index(audiences[:], api.ForAnyone)
 	isBest := func(o owner) bool {
 		return !slices.ContainsFunc(plain, func(other owner) bool { return other.alone < o.alone })
@@ -155,25 +147,21 @@ func (h *helps) measure(setup teams.Setup, d dealt) {
 		if d.lineOfEachNode[0] == knnLine && isBest(o) {
 			h.add(bestLine, ratios)
 		}
-		if isFalse := verdicts[i] == api.Better && ratios[withSentRows] >= 1; isFalse || ratios[withSentRows] > 1.1 {
-			log.Printf("  %q with %d rows: %.2f, %s", line, len(d.learnt[i].Cells), ratios, verdicts[i])
+		if max(ratios[byDefault], ratios[withSentRows]) > 1.1 {
+			log.Printf("  %q with %d rows: %.2f", line, len(d.learnt[i].Cells), ratios)
 		}
-		h.countVerdict(verdicts[i], ratios[withSentRows], sending[i].gain())
 	}
 }
 
-// errors starts the team, and returns each member's errors and verdict.
-func (d dealt) errors(setup teams.Setup) (owners []owner, verdicts []string) {
+// errors starts the team, and returns each member's errors.
+func (d dealt) errors(setup teams.Setup) []owner {
 	nodes, stop := setup.Start(d.learnt)
 	defer stop()
-	owners = make([]owner, len(nodes))
+	owners := make([]owner, len(nodes))
 	for i, n := range nodes {
 		new(table).ask(&owners[i], n, d.learnt[i], d.asked[i])
-		weights, err := n.Weights(context.Background())
-		teams.Check(err)
-		verdicts = append(verdicts, weights.Worth.Verdict)
 	}
-	return owners, verdicts
+	return owners
 }
 
 func (h *helps) add(line string, ratios [columns]float64) {
@@ -186,19 +174,5 @@ func (h *helps) add(line string, ratios [columns]float64) {
 	}
 	for column, ratio := range ratios {
 		h.ratios[line][column] = append(h.ratios[line][column], ratio)
-	}
-}
-
-// countVerdict compares a verdict with the new rows. "Worse" is said of the ensemble without self weight, which gain is of.
-func (h *helps) countVerdict(verdict string, ratio, gain float64) {
-	h.given[verdict]++
-	if verdict == api.Better && ratio < 1 || verdict == api.Worse && gain < 0 {
-		h.confirmed[verdict]++
-	}
-	if ratio < 0.95 {
-		h.gainers++
-		if verdict == api.Better {
-			h.toldGainers++
-		}
 	}
 }

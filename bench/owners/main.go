@@ -2,6 +2,7 @@
 //
 //	owners [-rows 300] [-alike] [-lend] [-send] [-mail] [-swap] FOLDER
 //	owners -helps RDATASETS
+//	owners -verdicts RDATASETS
 //
 // FOLDER has tables called NAME.labels.csv or NAME.number.csv, also with .gz. Each has the columns owner and answer.
 // Every owner learns from half of its rows, and asks its own node about the other half. RDATASETS is a clone of
@@ -56,11 +57,10 @@ type interval struct {
 	holds      bool
 }
 
-// verdicts counts the nodes' verdicts on whether their team beats their own model.
-type verdicts struct {
-	given, confirmed   map[string]int // per verdict: how often it was given, and how often the test rows agreed
-	teammates, tooGood int            // teammates judged, and how many were suspected of leakage, though all are honest
-	muted, disputed    int            // teammates that were muted, and nodes that doubt their own table: all false alarms
+// alarms counts false alarms.
+type alarms struct {
+	teammates, tooGood int // teammates judged, and how many were suspected of leakage, though all are honest
+	muted, disputed    int // teammates that were muted, and nodes that doubt their own table: all false alarms
 }
 
 func main() {
@@ -72,7 +72,12 @@ func main() {
 	swap := flag.Bool("swap", false, "measure only how often swapped classes are found, on the tables with two classes")
 	send := flag.Bool("send", false, "all score their teammates on their real rows (--send-rows)")
 	helps := flag.Bool("helps", false, "measure only when a team helps, on the tables of a clone of Rdatasets")
+	verdicts := flag.Bool("verdicts", false, "measure only how often the verdicts hold, on the tables of a clone of Rdatasets")
 	flag.Parse()
+	if *verdicts {
+		measureVerdicts(flag.Arg(0))
+		return
+	}
 	if *helps {
 		measureHelps(flag.Arg(0))
 		return
@@ -86,7 +91,7 @@ func main() {
 		return
 	}
 	var tables []*table
-	v := &verdicts{given: map[string]int{}, confirmed: map[string]int{}}
+	v := &alarms{}
 	for _, file := range files {
 		parts := strings.Split(filepath.Base(file), ".")
 		t := &table{name: parts[0], owners: ownersOf(teams.Read(file, "answer"), *alike)}
@@ -101,10 +106,6 @@ func main() {
 	for _, t := range tables {
 		t.printCalibration()
 	}
-	for _, verdict := range []string{api.Better, api.Worse} {
-		fmt.Printf("%d nodes say %s, and the new rows agree for %d\n", v.given[verdict], verdict, v.confirmed[verdict])
-	}
-	fmt.Println(v.given[api.Unknown], "cannot tell yet")
 	fmt.Println(v.tooGood, "of", v.teammates, "teammates are suspected of leakage, and", v.muted, "are muted")
 	fmt.Println(v.disputed, "nodes doubt their own table")
 }
@@ -137,7 +138,7 @@ func split(owners []*owner, seed uint64, maxRows int) (learnt, asked []teams.Row
 	return learnt, asked
 }
 
-func (t *table) measure(setup teams.Setup, byMail bool, seed uint64, maxRows int, v *verdicts) {
+func (t *table) measure(setup teams.Setup, byMail bool, seed uint64, maxRows int, v *alarms) {
 	learnt, asked := split(t.owners, seed, maxRows)
 	var nodes []teams.Node
 	var stop func()
@@ -148,9 +149,8 @@ func (t *table) measure(setup teams.Setup, byMail bool, seed uint64, maxRows int
 	}
 	defer stop()
 	for i, o := range t.owners {
-		before := o.gain()
 		t.ask(o, nodes[i], learnt[i], asked[i])
-		v.count(nodes[i], o.gain()-before)
+		v.count(nodes[i])
 	}
 }
 
@@ -175,11 +175,6 @@ func (t *table) ask(o *owner, n teams.Node, learnt, asked teams.Rows) {
 	}
 }
 
-// gain returns how much the team lowers the owner's error, when the owner's vote gets no extra weight.
-func (o *owner) gain() float64 {
-	return o.alone - o.together[slices.Index(audiences[:], api.ForAnyone)]
-}
-
 func (t *table) countCalibration(r api.Result, classes []string, right string) {
 	if len(classes) > 0 {
 		t.labels++
@@ -196,9 +191,7 @@ func (t *table) countCalibration(r api.Result, classes []string, right string) {
 	}
 }
 
-// count records whether a node claims that its team beats its model, and whether the measured error reduction (gain)
-// agrees.
-func (v *verdicts) count(n teams.Node, gain float64) {
+func (v *alarms) count(n teams.Node) {
 	weights, err := n.Weights(context.Background())
 	teams.Check(err)
 	v.teammates += len(weights.Members) - 1
@@ -210,11 +203,6 @@ func (v *verdicts) count(n teams.Node, gain float64) {
 	}
 	if slices.ContainsFunc(weights.Notes, func(note string) bool { return strings.Contains(note, " the table of ") }) {
 		v.disputed++
-	}
-	verdict := weights.Worth.Verdict
-	v.given[verdict]++
-	if verdict == api.Better && gain > 0 || verdict == api.Worse && gain < 0 {
-		v.confirmed[verdict]++
 	}
 }
 
