@@ -10,6 +10,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/metric"
+	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/note"
 	"caucus/tests/simulation"
@@ -104,5 +105,31 @@ func testVerdictHasTheFiguresOfTheLeaderboard(t *simulation.T) {
 	}
 	if hasFinding(e, note.Best) || hasFinding(e, note.NoBest) || hasFinding(e, note.TeamIsBest) {
 		t.Errorf("without the best member: %s", e.Verdict)
+	}
+}
+
+func TestSeparateColumnsOfTheSameRowsCountEqually(t *testing.T) {
+	simulation.Run(t, testSeparateColumnsOfTheSameRowsCountEqually)
+}
+
+func testSeparateColumnsOfTheSameRowsCountEqually(t *simulation.T) {
+	table := func(rows int, seed uint64) string {
+		random, csv := rand.New(rand.NewPCG(seed, 3)), "a,b,c,shared,sign\n"
+		for range rows {
+			a, b, c := random.NormFloat64(), random.NormFloat64(), random.NormFloat64()
+			csv += fmt.Sprintf("%.3f,%.3f,%.3f,%.3f,%t\n", a, b, c, random.NormFloat64(), a+b+c > 0)
+		}
+		return csv
+	}
+	var configs []node.Config
+	for name, dropped := range map[string][]string{"ana": {"b", "c"}, "bo": {"a", "c"}, "cy": {"a", "b"}} {
+		c := lending(t, learner(t, "linear", table(600, 1), dropped...))
+		c.Name = name
+		configs = append(configs, c)
+	}
+	n := runAll(t, t.TempDir(), configs...)[0]
+	settledWeights(t, n)
+	if e := onFile(t, n, table(1000, 2)); e.Joint.Accuracy < e.Mean.Accuracy-0.01 || e.Mean.Accuracy < 0.9 {
+		t.Errorf("the ensemble has %.3f, and the plain mean %.3f", e.Joint.Accuracy, e.Mean.Accuracy)
 	}
 }

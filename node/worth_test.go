@@ -144,15 +144,15 @@ func TestWorthExplainsEnsembleVersusOwnModel(t *testing.T) {
 	untestable.Table, untestable.Model = nil, fewRows{untestable.Model}
 	for want, configs := range map[string][]node.Config{
 		"AUC 1.000 for your model, 1.000 for the ensemble. It is not clear yet": {berries("ana", "good", "bad"), lending(t, berries("bo", "good", "bad"))},
-		"seem to mean something else":          {berries("ana", "bad", "good"), berries("bo", "good", "bad")},
-		"caucus set --send-rows":               {town(t, "ana", 1), town(t, "bo", 1)},
-		"only one class":                       {berries("ana", "good", "good"), berries("bo", "bad", "bad")},
-		"for the ensemble. The ensemble beats": {owner(t, "ana", noisy(25, 1)), lending(t, owner(t, "bo", noisy(2000, 2)))},
-		"scored only on centroids":             {berries("ana", "good", "bad"), berries("bo", "good", "bad")},
-		"It needs a training table":            {bare, town(t, "bo", 4)},
-		"get no centroids":                     {silent, town(t, "bo", 4)},
-		"at least 20 labelled rows":            {owner(t, "ana", houseTable(houses(9, 1), 1)), town(t, "bo", 4)},
-		"were trained on them":                 {town(t, "ana", 1), untestable},
+		"seem to mean something else":                                           {berries("ana", "bad", "good"), berries("bo", "good", "bad")},
+		"caucus set --send-rows":                                                {town(t, "ana", 1), town(t, "bo", 1)},
+		"only one class":                                                        {berries("ana", "good", "good"), berries("bo", "bad", "bad")},
+		"for the ensemble. The ensemble beats":                                  {owner(t, "ana", noisy(25, 1)), lending(t, owner(t, "bo", noisy(2000, 2)))},
+		"scored only on centroids":                                              {berries("ana", "good", "bad"), berries("bo", "good", "bad")},
+		"It needs a training table":                                             {bare, town(t, "bo", 4)},
+		"get no centroids":                                                      {silent, town(t, "bo", 4)},
+		"at least 20 labelled rows":                                             {owner(t, "ana", houseTable(houses(9, 1), 1)), town(t, "bo", 4)},
+		"were trained on them":                                                  {town(t, "ana", 1), untestable},
 	} {
 		simulation.RunCase(t, want, func(t *simulation.T) { saysWorth(t, runAll(t, t.TempDir(), configs...)[0], want) })
 	}

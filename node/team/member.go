@@ -28,6 +28,7 @@ type Member struct {
 	Mismatch        compare.Mismatch // set if its predictions seem to be coded unlike this node's, as with swapped labels
 	weight.Factors                   // the factors of its weight that don't depend on the row
 	Match           Match            // how closely its training table matches this node's
+	HasOtherColumns bool             // it has this node's rows, and relies on a feature that they lack here
 	SplitsPersons   bool             // it has this node's rows, but its folds ignore the persons that this node states
 	TableID, PoolID int              // equal for members trained on the same table: see vote.Ballot
 	IsTrusted       bool             // --trust names it: its out-of-fold predictions count at face value, and it is not audited
@@ -43,7 +44,7 @@ type Member struct {
 	restarted         bool     // the model card predates the member's restart, so only the lent copy of its old model may vote
 	HasOtherFeatures  bool     // its model would misread this node's rows, so only its lent predictions may vote
 	unconfirmed       []string // see View.UnconfirmedClasses
-	tableDigest       string   // Digest, or this node's if Match is SameIDs
+	tableDigest       string   // Digest, or this node's if it has this node's rows
 	HasNamesake       bool     // see findNamesakes
 	hasUnfitLentModel bool     // Lent is nil because the copy has other columns or labels than the card
 

@@ -140,12 +140,6 @@ func (p *Profile) knowsPersons() bool {
 	return p.StatesPersons || p.Groups != nil && p.Groups.ByPersons
 }
 
-// HasOtherColumnsOfOurRows reports whether m was trained on this node's rows, and relies on a feature that they lack here.
-func (v *View) HasOtherColumnsOfOurRows(m *Member) bool {
-	hasOurRows := m.Match == OtherColumns || v.Self.RowIDs.Matches(m.RowIDs)
-	return hasOurRows && m.Lacks(v.Self.Names) != ""
-}
-
 // HasOurFolds reports whether m has out-of-fold predictions for this node's rows. m may be this node.
 func (m *Member) HasOurFolds() bool { return m.Match >= SameOrder && m.HasFolds() && !m.SplitsPersons }
 
@@ -158,7 +152,9 @@ func matchTables(team []*Member, learned LearnedWeights) {
 	for i, m := range team {
 		m.Match = team[0].Profile.MatchOf(m.Profile)
 		m.SplitsPersons = m.Match >= SameOrder && team[0].StatesPersons && !m.knowsPersons() && !m.IsTrusted
-		if m.Match == SameIDs {
+		hasOurRows := m.Match == OtherColumns || m.Match < SameIDs && m.Profile != nil && team[0].RowIDs.Matches(m.RowIDs)
+		m.HasOtherColumns = hasOurRows && m.Lacks(team[0].Names) != ""
+		if m.Match == SameIDs || m.HasOtherColumns {
 			m.tableDigest = team[0].Digest
 		}
 		if !m.CanVote() {

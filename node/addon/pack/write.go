@@ -89,6 +89,9 @@ func Write(v *team.View, own Own, policy Policy) (*api.Pack, error) {
 		if m.Match == team.SameIDs {
 			card.Digest = v.Self.Digest
 		}
+		if m.HasOtherColumns || m == v.Self && slices.ContainsFunc(v.Voters, hasOtherColumns) { // the pack has no ids to show that
+			card.Order = cmp.Or(v.Self.Order, v.Self.Digest)
+		}
 		members = append(members, member{m.Name, card, copied.Time, copied.File})
 		set := cmp.Or(m.Groups, &centroids.Set{})
 		out.Members = append(out.Members, api.PackedMember{Name: m.Name, Model: m.Kind, Bytes: len(copied.File), Groups: len(set.Rows)})
@@ -129,6 +132,8 @@ func Write(v *team.View, own Own, policy Policy) (*api.Pack, error) {
 	out.File, err = f.encode()
 	return out, err
 }
+
+func hasOtherColumns(m *team.Member) bool { return m.HasOtherColumns }
 
 // withSpread gives a card without errors, such as a notebook's, those that its node has measured. number may be nil.
 func withSpread(number *ml.NumberCard, spread ml.Spread) *ml.NumberCard {

@@ -159,7 +159,7 @@ func (r *Result) measureOwnRows(all []Row, doubts map[identity.ID]compare.Mismat
 		case j == 0 || stopped || !slices.ContainsFunc(all, hasVoted):
 		case r.credibility[j].origin(OriginOnTrainingRows(m)).Allows(vote.LowerWeight):
 			stacked = stacked || r.anyUsable(vote.Rank, all, 0)
-		case v.HasOtherColumnsOfOurRows(m): // it had to predict without its features, which shows nothing
+		case m.HasOtherColumns: // it had to predict without its features, which shows nothing
 			otherColumns = true
 		default:
 			apart, otherTable = true, otherTable || m.Match < team.SameCentroids
