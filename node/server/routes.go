@@ -102,8 +102,10 @@ func (s *Server) addCoreRoutes() {
 		"Predict one row with a member's model, relayed by this node.")
 	s.Route("POST /via/:id/predict", Public, s.predict).Doc(TagModel, api.Question{}, anyOf{api.Prediction{}, api.Predictions{}},
 		"Predict one row (features) or many (instances) with a member's model, relayed by this node.")
-	s.Route("HEAD /healthz", AlwaysOpen, s.healthy)
-	s.Route("HEAD /readyz", AlwaysOpen, s.ready)
+	s.Route("HEAD /healthz", AlwaysOpen, s.healthy).Doc(TagNode, nil, api.Health{},
+		"The liveness check without a body.")
+	s.Route("HEAD /readyz", AlwaysOpen, s.ready).Doc(TagNode, nil, api.Health{},
+		"The readiness check without a body.")
 	s.Route("GET /healthz", AlwaysOpen, s.healthy).Doc(TagNode, nil, api.Health{},
 		"Liveness check: the node is running.")
 	s.Route("GET /readyz", AlwaysOpen, s.ready).Doc(TagNode, nil, api.Health{},

@@ -1,17 +1,17 @@
 package audit
 
 import (
-	"slices"
+	"math"
 
 	"gonum.org/v1/gonum/floats"
+	"gonum.org/v1/gonum/stat"
 
 	"caucus/node/vote"
 	"caucus/node/vote/weight"
 )
 
-// minExplained is the share of the better models' deviations from the baseline that a member must reproduce to agree
-// with them. One that was trained on shuffled targets reproduces about none.
-const minExplained = 0.3
+// minCorrelation is what a member's predictions need with those of the better models, to agree with them.
+const minCorrelation = 0.6
 
 // isOnCentroids reports whether the voter has too few real rows to be audited on those.
 func isOnCentroids(audited weight.ValidationSet, voter int) bool {
@@ -25,32 +25,44 @@ func isOnCentroids(audited weight.ValidationSet, voter int) bool {
 }
 
 // agrees reports whether the voter's predictions resemble the mean of those that are ahead of it. A classifier may be
-// more or less confident than they are, while a number must have their scale.
+// more or less confident than they are. A number must also be closer to theirs than the baseline is, or another unit would pass.
 func agrees(audited, witnesses weight.ValidationSet, voter int, isAhead []bool) bool {
 	constant := constantPrediction(audited, voter)
-	deviation := func(b *vote.Ballot) []float64 {
-		if len(constant.Probabilities) == 0 {
-			return []float64{b.Number - constant.Number}
+	var covariance, ownVariance, betterVariance float64
+	for output := range max(1, len(constant.Probabilities)) {
+		own, better := make([]float64, len(audited)), make([]float64, len(audited))
+		for k := range audited {
+			own[k] = valueOf(&audited[k].Votes[voter], output) - valueOf(&constant, output)
+			better[k] = meanOf(witnesses[k].Votes, isAhead, &constant, output) - valueOf(&constant, output)
 		}
-		return floats.SubTo(slices.Clone(constant.Probabilities), b.ForPooling(), constant.Probabilities)
-	}
-	var own, better []float64
-	for k, row := range audited {
-		its := deviation(&row.Votes[voter])
-		sum, voters := make([]float64, len(its)), 0.0
-		for j, isBetter := range isAhead {
-			if b := &witnesses[k].Votes[j]; isBetter && b.Abstain == "" {
-				floats.Add(sum, deviation(b))
-				voters++
-			}
+		if len(constant.Probabilities) == 0 && floats.Distance(own, better, 2) >= floats.Norm(better, 2) {
+			return false
 		}
-		floats.Scale(1/max(voters, 1), sum)
-		own = append(own, its...)
-		better = append(better, sum...)
+		covariance += stat.Covariance(own, better, nil)
+		ownVariance += stat.Variance(own, nil)
+		betterVariance += stat.Variance(better, nil)
 	}
-	if len(constant.Probabilities) > 0 {
-		floats.Scale(max(0, floats.Dot(own, better)/floats.Dot(own, own)), own)
+	return covariance > minCorrelation*math.Sqrt(ownVariance*betterVariance)+vote.Epsilon*betterVariance
+}
+
+// valueOf returns a ballot's number, or its probability of one class.
+func valueOf(b *vote.Ballot, class int) float64 {
+	if len(b.Probabilities) == 0 {
+		return b.Number
 	}
-	left := floats.Distance(own, better, 2)
-	return left*left < (1-minExplained)*floats.Dot(better, better)
+	return b.ForPooling()[class]
+}
+
+// meanOf returns the mean value of the chosen ballots, or that of the fallback if they all abstain.
+func meanOf(votes []vote.Ballot, isChosen []bool, fallback *vote.Ballot, class int) float64 {
+	var values []float64
+	for j := range votes {
+		if isChosen[j] && votes[j].Abstain == "" {
+			values = append(values, valueOf(&votes[j], class))
+		}
+	}
+	if values == nil {
+		return valueOf(fallback, class)
+	}
+	return stat.Mean(values, nil)
 }
