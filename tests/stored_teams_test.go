@@ -166,6 +166,7 @@ func TestStoredSampleAndReportsOfSentRows(t *testing.T) {
 		sam := newOwner(t, "sam", "0.11.0/hives.csv").restore("0.11.0/state/nodes/sam")
 		sample := stored[map[string]any](sam.folder("sam") + "/sample.json")
 		tom := stored[[]api.Gain](testdata("0.11.0/sam.json"))[1]
+		tom.Tested = api.Tested{Metric: "accuracy", MetricAlone: tom.Alone, MetricTogether: tom.Together}
 		for range 2 {
 			sam.has(sam.serve().text("GET /settings"), `"send-rows":true`)
 			await(sam, "/evaluate", func(e api.Evaluation) bool { return slices.Contains(e.Gains, tom) })
