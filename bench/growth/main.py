@@ -4,7 +4,6 @@ It needs Linux, the caucus package, and CAUCUS_BIN.
 """
 import argparse
 import contextlib
-import dataclasses
 import os
 import subprocess
 import sys
@@ -15,7 +14,7 @@ from jobs import JOBS, Results, Session
 from nodes import run
 from report import LIMITS, USUAL, Report
 from tables import Shape
-from usage import measure
+from usage import adopt_orphans, measure, median
 
 IMPORTS = "import pandas, sklearn.linear_model"
 
@@ -40,11 +39,12 @@ def main(arguments: argparse.Namespace) -> None:
             os.environ["CAUCUS_STATE_DIR"] = os.path.join(folder, "state")
             return Session(shape, jobs, arguments.model, "parquet" if arguments.parquet else "csv").run()
 
-    run_session(dataclasses.replace(usual, rows=200))  # Python imports some modules on their first use
+    adopt_orphans()
+    sessions = [run_session(usual) for _ in range(3)]  # short jobs vary, and Python imports some modules on first use
     command = measure(lambda: run("version"), includes_self=False)
     python = measure(lambda: subprocess.check_call([sys.executable, "-c", IMPORTS]), includes_self=False)
     report = Report(command.seconds, python.seconds)
-    report.add(USUAL, run_session(usual))
+    report.add(USUAL, {cell: median(session[cell] for session in sessions) for cell in sessions[0]})
     for dimension in dimensions:
         report.add(dimension, run_session(usual.grown(dimension)))
     report.print_summary()

@@ -1,12 +1,13 @@
 """Measures the CPU time and the peak memory of this process's descendants, and of itself. It needs Linux."""
 import contextlib
+import ctypes
 import dataclasses
 import os
 import pathlib
 import re
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 
 SELF = pathlib.Path("/proc/self")
 IDLE_SECONDS = 0.3
@@ -17,6 +18,17 @@ IDLE_CPU = 0.015  # one clock tick
 class Usage:
     seconds: float  # of all processes
     megabytes: float  # of the largest one
+
+
+def median(usages: Iterable[Usage]) -> Usage:
+    ordered = sorted(usages, key=lambda usage: usage.seconds)
+    return ordered[len(ordered) // 2]
+
+
+def adopt_orphans() -> None:
+    """Keep counting a process whose parent has ended, such as the one that cross-validates a shared model."""
+    set_child_subreaper = 36  # prctl(2)
+    ctypes.CDLL(None).prctl(set_child_subreaper, 1, 0, 0, 0)
 
 
 def descendants(parent: pathlib.Path = SELF) -> list[pathlib.Path]:
