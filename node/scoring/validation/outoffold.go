@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"caucus/node/api"
+	"caucus/node/scoring/audit"
 	"caucus/node/team"
 	"caucus/node/vote"
 	"caucus/node/vote/weight"
@@ -27,13 +28,20 @@ func (r *Result) foldFactors() (factors [folds][]weight.Factors) {
 			*rows = slices.DeleteFunc(slices.Clone(*rows), func(row Row) bool { return row.Index%folds == fold })
 		}
 		learned := from.learnWeights(slices.Concat(from.labelled(), from.table))
-		learned.Muted, _ = from.mute(from.audit())
-		if sampleOf(r.table) != nil { // the self weight was fitted without the muted members, and a fold may miss one
-			learned.Muted = r.Learned.Muted
+		learned.Muted = r.Learned.Muted
+		if r.auditsEachFold() {
+			learned.Muted, _ = from.mute(from.audit())
 		}
 		factors[fold] = r.factors(learned)
 	}
 	return factors
+}
+
+// auditsEachFold reports whether a fold's members are muted by an audit of the other folds. That is costly, and needless if
+// nobody is beaten on all rows. With a sample, the self weight was fitted without the muted members, and a fold may miss one.
+func (r *Result) auditsEachFold() bool {
+	isBeaten := func(v audit.Verdict) bool { return v.IsBeaten }
+	return sampleOf(r.table) == nil && (r.Test != nil || slices.ContainsFunc(r.verdicts, isBeaten))
 }
 
 // OutOfFold returns the ensemble prediction for each row of a test, or an abstention if nobody has voted. This node's vote gets no
