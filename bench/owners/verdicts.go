@@ -45,7 +45,7 @@ type tally struct {
 	gainers, toldGainers int            // members whose AUC gains 0.03 on the new rows, and those who are told "better"
 }
 
-var kindsOfTeam = []string{"share a table", "lend models", "send rows"}
+var kindsOfTeam = []string{"share a table", "lend models", "send rows", "--for anyone"}
 
 func measureVerdicts(rdatasets string) {
 	tallies := map[string]*tally{}
@@ -56,12 +56,11 @@ func measureVerdicts(rdatasets string) {
 		for seed := range uint64(2) {
 			log.Printf("%s, split %d", p.path, seed+1)
 			rows := p.read(rdatasets, seed)
-			shared, apart := dealForVerdicts(rows), dealSites(rows, p.site, 200, 1000)
-			if seed == 0 {
-				apart = dealUnequally(rows)
-			}
-			setups := []teams.Setup{{Kinds: shared.kinds}, {Kinds: apart.kinds, Lend: true}, {Kinds: apart.kinds, SendRows: true}}
-			for i, d := range []dealt{shared, apart, apart} {
+			shared, sites := dealForVerdicts(rows), dealSites(rows, p.site, 200, 1000)
+			apart := []dealt{dealUnequally(rows), sites}[seed]
+			setups := []teams.Setup{{}, {Lend: true}, {SendRows: true}, {SendRows: true, For: api.ForAnyone}}
+			for i, d := range []dealt{shared, apart, apart, sites} {
+				setups[i].Kinds = d.kinds
 				setups[i].As = p.as
 				d.checkVerdicts(setups[i], tallies[kindsOfTeam[i]], tallies["all"])
 			}

@@ -5,7 +5,8 @@ import "slices"
 // Standardising makes a sparse column dense: a word that few rows have is a small negative input in all others. Subtracting
 // such common inputs makes the rows sparse again, so that fitting a linear model costs what their values do.
 
-// commonInputs returns the inputs that have one value in most rows, without the intercept.
+// commonInputs returns the inputs that have one value in most rows, without the intercept. It returns nil
+// if they are under a quarter of a row, which is not worth a copy of the rows.
 func commonInputs(rows [][]input, width int) (common []input) {
 	values, votes := make([]float32, width), make([]int, width) // Boyer-Moore majority vote; votes is a lower bound of the count
 	for _, row := range rows {
@@ -24,6 +25,9 @@ func commonInputs(rows [][]input, width int) (common []input) {
 		if 2*votes[j] > len(rows) {
 			common = append(common, input{int32(j), values[j]})
 		}
+	}
+	if 4*len(common) < width {
+		return nil
 	}
 	return common
 }

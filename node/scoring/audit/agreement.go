@@ -10,8 +10,12 @@ import (
 	"caucus/node/vote/weight"
 )
 
-// minCorrelation is what a member's predictions need with those of the better models, to agree with them.
-const minCorrelation = 0.6
+// To agree with the better models, a member's predictions need this correlation with theirs, and this regression slope on
+// them. With few features, a model of shuffled targets often has the former by chance, but it is nearly constant.
+const (
+	minCorrelation = 0.6
+	minSlope       = 0.5
+)
 
 // isOnCentroids reports whether the voter has too few real rows to be audited on those.
 func isOnCentroids(audited weight.ValidationSet, voter int) bool {
@@ -25,7 +29,7 @@ func isOnCentroids(audited weight.ValidationSet, voter int) bool {
 }
 
 // agrees reports whether the voter's predictions resemble the mean of those that are ahead of it. A classifier may be
-// more or less confident than they are. A number must also be closer to theirs than the baseline is, or another unit would pass.
+// more confident than they are. A number must also be closer to theirs than the baseline is, or another unit would pass.
 func agrees(audited, witnesses weight.ValidationSet, voter int, isAhead []bool) bool {
 	constant := constantPrediction(audited, voter)
 	var covariance, ownVariance, betterVariance float64
@@ -42,7 +46,7 @@ func agrees(audited, witnesses weight.ValidationSet, voter int, isAhead []bool) 
 		ownVariance += stat.Variance(own, nil)
 		betterVariance += stat.Variance(better, nil)
 	}
-	return covariance > minCorrelation*math.Sqrt(ownVariance*betterVariance)+vote.Epsilon*betterVariance
+	return covariance > minCorrelation*math.Sqrt(ownVariance*betterVariance) && covariance > minSlope*betterVariance
 }
 
 // valueOf returns a ballot's number, or its probability of one class.
