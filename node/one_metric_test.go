@@ -11,6 +11,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/metric"
 	"caucus/node"
+	"caucus/node/addon/pack"
 	"caucus/node/api"
 	"caucus/node/note"
 	"caucus/tests/simulation"
@@ -60,6 +61,21 @@ func testRareOutcomeIsJudgedByAUC(t *simulation.T) {
 			t.Errorf("with an AUC of %.2f, evaluate says %q, and doctor %q", *e.Joint.AUC, e.Verdict, model.What)
 		}
 	}
+}
+
+func TestChanceGetsNoPraise(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		var configs []node.Config
+		for i, name := range []string{"ana", "bo", "cy", "dee", "eli", "fay"} {
+			configs = append(configs, lending(t, owner(t, name, rareOutcome(200, uint64(i), 0))))
+		}
+		for _, n := range runAll(t, t.TempDir(), configs...) {
+			w := settledWeights(t, n).Worth
+			if w.Rows == 0 || w.Verdict == api.Better && hasFinding(scoreboard(t, n, len(configs)), note.NoBetter) {
+				t.Errorf("%+v", w)
+			}
+		}
+	})
 }
 
 func TestVerdictHasTheFiguresOfTheLeaderboard(t *testing.T) {
@@ -114,10 +130,10 @@ func TestSeparateColumnsOfTheSameRowsCountEqually(t *testing.T) {
 
 func testSeparateColumnsOfTheSameRowsCountEqually(t *simulation.T) {
 	table := func(rows int, seed uint64) string {
-		random, csv := rand.New(rand.NewPCG(seed, 3)), "a,b,c,shared,sign\n"
+		random, csv := rand.New(rand.NewPCG(seed, 3)), "a,b,c,sign\n"
 		for range rows {
 			a, b, c := random.NormFloat64(), random.NormFloat64(), random.NormFloat64()
-			csv += fmt.Sprintf("%.3f,%.3f,%.3f,%.3f,%t\n", a, b, c, random.NormFloat64(), a+b+c > 0)
+			csv += fmt.Sprintf("%.3f,%.3f,%.3f,%t\n", a, b, c, a+b+c > 0)
 		}
 		return csv
 	}
@@ -131,5 +147,17 @@ func testSeparateColumnsOfTheSameRowsCountEqually(t *simulation.T) {
 	settledWeights(t, n)
 	if e := onFile(t, n, table(1000, 2)); e.Joint.Accuracy < e.Mean.Accuracy-0.01 || e.Mean.Accuracy < 0.9 {
 		t.Errorf("the ensemble has %.3f, and the plain mean %.3f", e.Joint.Accuracy, e.Mean.Accuracy)
+	}
+	packed, err := clientOf(n).Pack(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	model, err := pack.Read(packed.File)
+	if err != nil {
+		t.Fatal(err)
+	}
+	live, saved := onFile(t, n, table(1000, 2)).Joint, onFile(t, start(t, t.TempDir(), "file", model), table(1000, 2)).Joint
+	if saved.Correct != live.Correct {
+		t.Errorf("the pack has %.3f, and its live team %.3f", saved.Accuracy, live.Accuracy)
 	}
 }

@@ -33,7 +33,7 @@ func evaluateCommand(a *asker) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "evaluate [FILE.csv | FOLDER]",
 		Short: "Score each model and the ensemble",
-		Long: `Score each model and the ensemble: accuracy for classification, MAE for regression.
+		Long: `Score each model and the ensemble, and rank them by AUC, or in regression by RMSE.
 
 Without a file, it uses your node's table and labelled rows. The table is not sent to anyone,
 unless you turn on --send-rows. Members who do also report their scores alone and together.

@@ -4,13 +4,16 @@ import (
 	"slices"
 
 	"gonum.org/v1/gonum/floats"
+
+	"caucus/ml"
 )
 
 // aucTerms returns each row's term of the macro AUC: DeLong's placement values, summed over the classes.
 func aucTerms(t Targets, p Predictions, rows []int) []float64 {
 	terms, classes := make([]float64, len(rows)), 0.0
 	var inClass, others []placed
-	for class, probabilities := range p.Probabilities {
+	for _, class := range averagedClasses(t, len(p.Probabilities), rows) {
+		probabilities := p.Probabilities[class]
 		inClass, others = inClass[:0], others[:0]
 		for k, i := range rows {
 			if row := (placed{k, probabilities[i]}); t.Values[i] == float64(class) {
@@ -34,6 +37,26 @@ func aucTerms(t Targets, p Predictions, rows []int) []float64 {
 	}
 	floats.Scale(1/classes, terms)
 	return terms
+}
+
+// averagedClasses leaves out the classes with under ml.MinRows rows, if two others remain. A stray label would else count
+// as much as any class, and out of fold its AUC is near 0.
+func averagedClasses(t Targets, classes int, rows []int) []int {
+	counts := map[float64]int{}
+	for _, i := range rows {
+		counts[t.Values[i]]++
+	}
+	var all, large []int
+	for class := range classes {
+		all = append(all, class)
+		if counts[float64(class)] >= ml.MinRows {
+			large = append(large, class)
+		}
+	}
+	if len(large) < 2 {
+		return all
+	}
+	return large
 }
 
 // placed is a row's probability of one class.

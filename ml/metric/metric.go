@@ -16,7 +16,7 @@ import (
 type Metric string
 
 // The metrics. AUC is the one-vs-rest macro average, and BalancedAccuracy the mean recall, both over the classes that
-// have rows.
+// have rows. The AUC ignores those with very few: see averagedClasses.
 const (
 	AUC              Metric = "auc"
 	BalancedAccuracy Metric = "balanced_accuracy"

@@ -40,8 +40,12 @@ func TestAUCEqualsTheCountOfPairs(t *testing.T) {
 		var targets metric.Targets
 		var p metric.Predictions
 		classes := 2 + random.IntN(4)
-		for range 10 + random.IntN(40) {
-			targets.Add(float64(random.IntN(1+random.IntN(classes+1))), 0) // unequal classes, and one that the model lacks
+		for i := range 5*classes + random.IntN(40) {
+			class := random.IntN(1 + random.IntN(classes+1)) // unequal classes, and one that the model lacks
+			if i < 5*classes {
+				class = i / 5
+			}
+			targets.Add(float64(class), 0)
 			probabilities := make([]float64, classes)
 			for class := range probabilities {
 				probabilities[class] = float64(random.IntN(6)) / 5 // with ties
@@ -51,6 +55,20 @@ func TestAUCEqualsTheCountOfPairs(t *testing.T) {
 		if got, want := metric.AUC.Score(targets, p), slowAUC(targets, p); math.Abs(got-want) > 1e-9 {
 			t.Fatalf("got %v, want %v for %v and %v", got, want, targets, p)
 		}
+	}
+}
+
+func TestAStrayLabelDoesNotDecide(t *testing.T) {
+	var targets metric.Targets
+	var p metric.Predictions
+	for i := range 40 {
+		targets.Add(float64(i%2), 0)
+		p.Add(float64(i%2), []float64{0.7 - 0.5*float64(i%2), 0.2 + 0.5*float64(i%2), 0.1})
+	}
+	targets.Add(2, 0)
+	p.Add(0, []float64{0.5, 0.5, 0})
+	if lead := metric.OverBaseline(targets, p); lead.Score != 1 || !lead.IsSignificant() {
+		t.Errorf("got %+v", lead)
 	}
 }
 

@@ -25,10 +25,19 @@ func newFacts(answers [][]float64, truth algorithms.Data, labels []string) *ml.F
 		f.Fixed = 1 - f.Fixed
 		f.Rare = rarest(targets, predictions, labels)
 	}
-	if lead.Metric == metric.AUC {
+	if lead.Metric == metric.AUC && !hasTinyMinority(truth.Y) {
 		f.AUC = lead.Score
 	}
 	return f
+}
+
+// hasTinyMinority reports whether the rows outside the largest class are too few to publish a figure about.
+func hasTinyMinority(y []int) bool {
+	counts := make([]int, 1+slices.Max(y))
+	for _, label := range y {
+		counts[label]++
+	}
+	return len(y)-slices.Max(counts) < ml.MinRows
 }
 
 func forMetric(answers [][]float64, truth algorithms.Data) (t metric.Targets, p metric.Predictions) {

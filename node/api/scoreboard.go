@@ -128,7 +128,7 @@ type Score struct {
 
 	CountsAnyone *float64 `json:"counts_anyone,omitempty" description:"a member's mean weight without self weight, if it differs"`
 
-	AUC      *float64  `json:"auc,omitempty" description:"ROC AUC; with more than two classes, the one-vs-rest macro average"`
+	AUC      *float64  `json:"auc,omitempty" description:"ROC AUC; with more than two classes, the one-vs-rest macro average, without classes of under 5 rows"`
 	AUCRange []float64 `json:"auc_range,omitempty" description:"95% CI of the AUC; only with two classes"`
 	LogLoss  *float64  `json:"log_loss,omitempty" description:"log loss of the probabilities"`
 	Balanced *float64  `json:"balanced_accuracy,omitempty" description:"mean recall of the classes; only if it is the deciding metric"`

@@ -2,6 +2,7 @@ package privacy_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -24,7 +25,8 @@ func testMembersOnlyRejectsGuests(t *simulation.T) {
 	config.MembersOnly = true
 	ana := start(t, config)
 	for reply := range strings.Lines(probe(ana)) {
-		if strings.HasPrefix(reply, "200 ") && reply != `200 {"status":"ok"}`+"\n" && reply != "200 <!doctype html>\n" {
+		isOpen := slices.Contains([]string{`200 {"status":"ok"}` + "\n", "200 <!doctype html>\n", "200 \n"}, reply) // the last is to HEAD
+		if strings.HasPrefix(reply, "200 ") && !isOpen {
 			t.Errorf("a stranger gets %s", reply)
 		}
 	}

@@ -65,7 +65,7 @@ func differentKinds(a, b *Profile) string {
 }
 
 func otherColumns(a, b *Profile) string {
-	if isSameDigest(a.Digest, b.Digest) || a.RowIDs.Matches(b.RowIDs) { // the models use different columns of one table
+	if isSameDigest(a.Digest, b.Digest) || isSameDigest(a.Order, b.Order) || a.RowIDs.Matches(b.RowIDs) { // the models use different columns of one table
 		return ""
 	}
 	if !a.Names.Overlaps(b.Names) && !(a.IsImageModel() && b.IsImageModel()) { // image models need no common column

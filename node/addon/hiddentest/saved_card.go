@@ -39,6 +39,8 @@ func isTrimmed(card ml.Card) bool {
 
 // withoutRanges returns card without what differs between a stored card and today's for the same model.
 func withoutRanges(card ml.Card) ml.Card {
+	card.Facts = nil
+	card.NoThreshold = false
 	card.Columns = slices.Clone(card.Columns)
 	for j := range card.Columns {
 		c := &card.Columns[j]

@@ -103,6 +103,7 @@ func (f file) facts() (team.Facts, error) {
 		}
 	}
 	var form ml.Card
+	var first team.Card
 	for i, text := range f.Members {
 		var m member
 		if err := cmp.Or(json.Unmarshal(text, &m), m.Card.Check()); err != nil {
@@ -117,6 +118,7 @@ func (f file) facts() (team.Facts, error) {
 		}
 		if i == 0 {
 			form = m.Card.Card
+			first = m.Card
 		}
 		if facts.Cards[idOf(i)] = team.NewProfile(redacted(m.Card), 0, loaded); i == 0 {
 			facts.Self = cluster.Member{ID: idOf(i), Name: m.Name, Kind: m.Card.Kind, Online: true}
@@ -131,7 +133,7 @@ func (f file) facts() (team.Facts, error) {
 	if form.Least == 0 {
 		form = form.WithZeroCounts()
 	}
-	facts.Schema = team.NewProfile(team.Card{Card: form}, 0, nil)
+	facts.Schema = team.NewProfile(team.Card{Card: form, Digest: first.Digest, Order: first.Order}, 0, nil)
 	return facts, cmp.Or(form.Check(), checkMeans(facts))
 }
 

@@ -35,6 +35,8 @@ type judge struct {
 	*Accumulator
 	metric metric.Metric
 	ranked []*scorer // the members that can be compared, the best first
+
+	isUseless bool // see findUseless
 }
 
 func (b *Accumulator) newJudge() judge {
@@ -50,6 +52,7 @@ func (b *Accumulator) newJudge() judge {
 	if j.metric == metric.BalancedAccuracy && len(b.ClassRows()) < 2 {
 		j.metric = metric.Accuracy
 	}
+	j.isUseless = j.findUseless()
 	gains := map[*scorer]float64{} // over the ensemble, which has predicted each member's rows
 	for _, m := range j.ranked {
 		gains[m] = j.lead(m, b.joint).Gain()
@@ -66,6 +69,8 @@ func (j judge) lead(a, b *scorer) metric.Lead { return j.metric.Compare(j.target
 func (j judge) ensembleAgainst(member *scorer) string {
 	switch lead := j.lead(j.joint, member); {
 	case member.rows < minVerdictRows || !lead.Matters():
+		return api.Unknown
+	case lead.Z > 0 && j.isUseless: // cross-validation scores a useless model below chance, so even chance would beat it
 		return api.Unknown
 	case lead.IsSignificant(), lead.Z > betterZ && !j.targets.IsNumber:
 		return api.Better
@@ -120,16 +125,16 @@ func (j judge) verdict() note.List {
 		return note.List{note.WrongColumn.With()}
 	case j.joint.rows == 0:
 		return note.List{note.Nothing.With()}
-	case len(j.ClassRows()) == 1 && len(j.ranked) < 2:
+	case len(j.ClassRows()) == 1 && (len(j.ranked) < 2 || j.HasOwnModel && j.members[0].loss == 0):
 		return note.List{note.OneAnswer.With()}
-	case j.isUseless():
+	case j.isUseless && !j.HasAbsent:
 		return slices.Concat(note.List{note.NoBetter.With()}, j.onBestMember(), j.onEnsemble(), j.adviseChoice())
 	}
 	return slices.Concat(j.onBestMember(), j.onEnsemble(), j.adviseChoice())
 }
 
-// isUseless reports whether no member or ensemble is clearly better than the baseline, on rows that could show that.
-func (j judge) isUseless() bool {
+// findUseless reports whether no member or ensemble is clearly better than the baseline, on rows that could show that.
+func (j judge) findUseless() bool {
 	if j.joint.rows < minVerdictRows || slices.Min(j.targets.Values) == slices.Max(j.targets.Values) {
 		return false
 	}

@@ -236,8 +236,8 @@ func (b *LeaderboardBuilder) OfFile(rows int, here bool, notes ...note.Note) *ap
 // byCopy reports whether a local copy of a member's model voted in its place.
 func (b *LeaderboardBuilder) finish(about *note.Kind, totalRows int, onTable bool, byCopy func(*team.Member) bool, notes note.List) *api.Evaluation {
 	measured, canVote := b.setScope()
-	if about == note.OnTest { // its leaderboard keeps the scores of those who have gone, and its owner does not compete
-		b.sums.Scope = metrics.Scope{IsPartial: b.sums.IsPartial}
+	if about == note.OnTest { // its owner does not compete
+		b.sums.HasOwnModel = false
 	}
 	e, v := b.sums.Evaluation(), b.View
 	b.addCounts(e.Members)
@@ -288,9 +288,7 @@ func (b *LeaderboardBuilder) finish(about *note.Kind, totalRows int, onTable boo
 			allUnseen = allUnseen && s.Note == "" && b.origins[j][vote.NewRow]+b.origins[j][vote.OtherRows] == 0
 		}
 	}
-	if about != note.OnTest {
-		b.addAway(&e, about != note.OnFile && b.Thresholds == nil)
-	}
+	b.addAway(&e, about != note.OnFile && about != note.OnTest && b.Thresholds == nil)
 	var abouts note.List
 	if measured > 0 {
 		abouts = append(abouts, about.With("rows", e.Joint.Counted, "of", totalRows))

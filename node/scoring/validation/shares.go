@@ -69,6 +69,7 @@ func (r *Result) liveVotes(row Row, method string, factors []weight.Factors) []v
 	for j, m := range r.View.Voters {
 		b := &row.Votes[j]
 		isUnasked := b.Abstain == NoVote.Abstain || b.Abstain != "" && b.Origin.MayBeTrainingRow()
+		isUnasked = isUnasked || m.HasOtherColumns && row.TableRow >= 0 // a request has its columns, unlike this node's table
 		if isUnasked && m.CanVote() && !m.IsDown() {
 			*b = vote.Ballot{Label: standIn.Label, Probabilities: standIn.Probabilities, Number: standIn.Number}
 			b.TableID = m.TableID
