@@ -12,11 +12,11 @@ import (
 )
 
 const (
-	// The ensemble is called better or worse than a member from a lead of so many standard errors. It usually is better, so
-	// that takes less evidence, except in regression, where a few rows can decide. docs/development/decisions/diagnostics.md
-	// has the measurements.
-	betterZ = 1.2
-	worseZ  = 2.5
+	// The ensemble usually is better than a member. So in classification, a lead of betterZ standard errors suffices if it
+	// is at least betterGain, while "worse" takes worseZ. docs/reference/benchmarks.md has the measurements.
+	betterZ    = 0.8
+	betterGain = 0.01
+	worseZ     = 2.5
 
 	minVerdictRows = 20   // with fewer rows, even a perfect model may fail a test
 	minAnswered    = 0.9  // a member with a smaller share of the rows is not ranked, since it may have skipped the hard ones
@@ -72,7 +72,7 @@ func (j judge) ensembleAgainst(member *scorer) string {
 		return api.Unknown
 	case lead.Z > 0 && j.isUseless: // cross-validation scores a useless model below chance, so even chance would beat it
 		return api.Unknown
-	case lead.IsSignificant(), lead.Z > betterZ && !j.targets.IsNumber:
+	case lead.IsSignificant(), !j.targets.IsNumber && lead.Z > betterZ && lead.Gain() >= betterGain:
 		return api.Better
 	case lead.Z < -worseZ:
 		return api.Worse
