@@ -18,24 +18,24 @@ import (
 
 // untuned are tables that chose no limit of the verdicts. In the first six, a class has under 15% of the rows.
 var untuned = []public{
-	{"wooldridge/loanapp", "labels", "reject", "dep", "approve action"},
-	{"AER/GSS7402", "labels", "immigrant", "year", ""},
-	{"AER/CPS1988", "labels", "parttime", "region", ""},
-	{"AER/DoctorVisits", "labels", "freepoor", "illness", "private freerepat"},
-	{"AER/HealthInsurance", "labels", "selfemp", "region", ""},
-	{"carData/GSSvocab", "labels", "nativeBorn", "educGroup", ""},
-	{"carData/BEPS", "labels", "vote", "political.knowledge", ""},
-	{"carData/WVS", "labels", "poverty", "country", ""},
-	{"Ecdat/Males", "labels", "union", "industry", "nr"},
-	{"survival/flchain", "labels", "death", "sample.yr", "futime chapter"},
-	{"modeldata/cells", "labels", "class", "case", ""},
-	{"mlmRev/Contraception", "labels", "use", "livch", "woman district"},
-	{"mlmRev/Exam", "number", "normexam", "schgend", "school student"},
-	{"mlmRev/Chem97", "number", "gcsescore", "score", "lea school student gcsecnt"},
-	{"wooldridge/bwght2", "number", "bwght", "monpre", "lbw vlbw lbwght"},
-	{"wooldridge/card", "number", "wage", "educ", "id lwage weight"},
-	{"Ecdat/BudgetFood", "number", "wfood", "town", ""},
-	{"ggplot2/txhousing", "number", "median", "year", "volume date"},
+	{"openintro/resume", "labels", "received_callback", "job_type", "job_ad_id firstname"},
+	{"wooldridge/alcohol", "labels", "abuse", "famsize", "agesq educsq"},
+	{"wooldridge/jtrain3", "labels", "train", "educ", "trre74 trre75 trun74 trun75 travgre"},
+	{"wooldridge/catholic", "labels", "cathhs", "motheduc", "id"},
+	{"wooldridge/gpa2", "labels", "athlete", "female", ""},
+	{"wooldridge/fertil2", "labels", "tv", "children", ""},
+	{"carData/Wells", "labels", "switch", "education", ""},
+	{"Ecdat/Workinghours", "labels", "owned", "occupation", "mortgage"},
+	{"Ecdat/Yogurt", "labels", "choice", "feat.yoplait", "id"},
+	{"Ecdat/Cracker", "labels", "choice", "disp.nabisco", "id"},
+	{"openintro/acs12", "labels", "married", "edu", ""},
+	{"wooldridge/cps91", "labels", "inlf", "kidlt6", "hours earns hrwage lwage union faminc nwifeinc"},
+	{"Ecdat/Star", "number", "tmathssk", "classk", "schidkn"},
+	{"Ecdat/Schooling", "number", "wage76", "famed", "lwage76"},
+	{"Ecdat/BudgetUK", "number", "wfood", "children", "wfuel wcloth walc wtrans wother"},
+	{"Ecdat/Tobacco", "number", "lnx", "region", ""},
+	{"mlmRev/Hsb82", "number", "mAch", "sector", "school"},
+	{"Ecdat/DoctorContacts", "number", "mdu", "health", ""},
 }
 
 // A tally counts the verdicts of one kind of team.
@@ -49,7 +49,7 @@ var kindsOfTeam = []string{"share a table", "lend models", "send rows", "--for a
 
 func measureVerdicts(rdatasets string) {
 	tallies := map[string]*tally{}
-	for _, kind := range append(kindsOfTeam, "all") {
+	for _, kind := range kindsOfTeam {
 		tallies[kind] = &tally{given: map[string]int{}, confirmed: map[string]int{}}
 	}
 	for _, p := range untuned {
@@ -62,12 +62,12 @@ func measureVerdicts(rdatasets string) {
 			for i, d := range []dealt{shared, apart, apart, sites} {
 				setups[i].Kinds = d.kinds
 				setups[i].As = p.as
-				d.checkVerdicts(setups[i], tallies[kindsOfTeam[i]], tallies["all"])
+				d.checkVerdicts(setups[i], tallies[kindsOfTeam[i]])
 			}
 		}
 	}
 	fmt.Printf("%-14s %7s  %-14s %-14s %s\n", "members who", "cases", "better holds", "worse holds", "told of a gain of 0.03")
-	for _, kind := range append(kindsOfTeam, "all") {
+	for _, kind := range kindsOfTeam {
 		t := tallies[kind]
 		of := func(part, whole int) string { return fmt.Sprint(part, " of ", whole) }
 		fmt.Printf("%-14s %7d  %-14s %-14s %s\n", kind, t.members, of(t.confirmed[api.Better], t.given[api.Better]),
@@ -88,24 +88,22 @@ func dealUnequally(all teams.Rows) dealt {
 	return dealt{kinds: []string{"auto"}, learnt: learnt, asked: slices.Repeat([]teams.Rows{newRows(all)}, 3)}
 }
 
-func (d dealt) checkVerdicts(setup teams.Setup, tallies ...*tally) {
+func (d dealt) checkVerdicts(setup teams.Setup, t *tally) {
 	nodes, stop := setup.Start(d.learnt)
 	defer stop()
 	for i, n := range nodes {
 		weights, err := n.Weights(context.Background())
 		teams.Check(err)
 		verdict, lead := weights.Worth.Verdict, leadOnNewRows(n, d.asked[i])
-		for _, t := range tallies {
-			t.members++
-			t.given[verdict]++
-			if verdict == api.Better && lead.Gain() > 0 || verdict == api.Worse && lead.Gain() < 0 {
-				t.confirmed[verdict]++
-			}
-			if lead.Metric == metric.AUC && lead.Gain() >= 0.03 {
-				t.gainers++
-				if verdict == api.Better {
-					t.toldGainers++
-				}
+		t.members++
+		t.given[verdict]++
+		if verdict == api.Better && lead.Gain() > 0 || verdict == api.Worse && lead.Gain() < 0 {
+			t.confirmed[verdict]++
+		}
+		if lead.Metric == metric.AUC && lead.Gain() >= 0.03 {
+			t.gainers++
+			if verdict == api.Better {
+				t.toldGainers++
 			}
 		}
 	}

@@ -14,7 +14,7 @@ import (
 const (
 	// The ensemble usually is better than a member. So in classification, a lead of betterZ standard errors suffices if it
 	// is at least betterGain, while "worse" takes worseZ. docs/reference/benchmarks.md has the measurements.
-	betterZ    = 0.8
+	betterZ    = 1
 	betterGain = 0.01
 	worseZ     = 2.5
 
