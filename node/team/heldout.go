@@ -1,6 +1,8 @@
 package team
 
 import (
+	"crypto/hmac"
+	"crypto/sha256"
 	"slices"
 
 	"caucus/cluster/identity"
@@ -68,7 +70,30 @@ func (t *Team) SetConsecutiveFolds() {
 
 // TableHashes let members find out that they have the same training table. Cells covers all rows in any order, and Order
 // the target column in file order; see Card.Digest and Card.Order. A hash is nil if the data could be guessed from it.
-type TableHashes struct{ Cells, Order []byte }
+type TableHashes struct {
+	Cells, Order []byte
+	Persons      []string // the columns in Cells that seem to identify persons
+}
+
+// Proof returns the HMAC by which asker proves that it has the same table, or only the same target column. It returns nil
+// if that could be guessed, since the HMAC would then prove nothing.
+func (h TableHashes) Proof(asker identity.ID, inOrder bool) []byte {
+	hash := h.Cells
+	if inOrder {
+		hash = h.Order
+	}
+	if hash == nil {
+		return nil
+	}
+	mac := hmac.New(sha256.New, hash)
+	mac.Write([]byte(asker))
+	return mac.Sum(nil)
+}
+
+// Accepts reports whether proof is asker's Proof.
+func (h TableHashes) Accepts(proof []byte, asker identity.ID, inOrder bool) bool {
+	return len(proof) > 0 && hmac.Equal(proof, h.Proof(asker, inOrder))
+}
 
 // SetTable sets the hashes of this node's training table, for its card. Call it before the cluster starts.
 func (t *Team) SetTable(hashes TableHashes) {

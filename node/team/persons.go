@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/node/queue"
 )
@@ -15,6 +16,36 @@ func (p *Profile) withoutPersons(ctx context.Context, rows []ml.Row) []ml.Row {
 		return rows
 	}
 	return blanks{indexes: p.personal}.apply(rows)
+}
+
+// withoutUnprovenPersons blanks the features that identify persons in a teammate's request. A teammate who proves to have
+// every cell of this node's table knows each person's target already, so the columns of that table stay. A model may
+// need them, as for the title in a passenger's name.
+func (t *Team) withoutUnprovenPersons(own *Profile, from identity.ID, q voteRequest) []ml.Row {
+	if own.personal == nil {
+		return q.rows
+	}
+	hidden := own.personal
+	if table := t.tableHashes(); table.Accepts(q.proof, from, false) {
+		isProven := func(j int) bool { return slices.Contains(table.Persons, own.Columns[j].Name) }
+		hidden = slices.DeleteFunc(slices.Clone(hidden), isProven)
+	}
+	return blanks{indexes: hidden}.apply(q.rows)
+}
+
+// proofFor returns this node's proof of its table, or nil if that member has another table.
+func (t *Team) proofFor(id identity.ID) []byte {
+	v := t.CurrentView()
+	if m := v.Member(id); m == nil || m.Match != SameCells {
+		return nil
+	}
+	return t.tableHashes().Proof(v.Self.ID, false)
+}
+
+func (t *Team) tableHashes() TableHashes {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.table
 }
 
 // personalFeatures returns the indexes of the features that identify persons. The card of an earlier release does not

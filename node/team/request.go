@@ -11,7 +11,7 @@ import (
 
 // A vote request has this layout:
 //
-//	how many rows, the sum of its flags, its timeout in milliseconds or 0, how many columns, then the values
+//	how many rows, the sum of its flags, its timeout in milliseconds or 0, any proof, how many columns, then the values
 //
 // The values are in column order, and short decimals are integers. Both make a table compress much better. The reply
 // to a request that was shed has no predictions.
@@ -20,6 +20,7 @@ import (
 const (
 	isOutOfFold = 1 << iota
 	isFromGuest
+	hasProof
 )
 
 // A voteRequest asks a member for its predictions.
@@ -28,6 +29,7 @@ type voteRequest struct {
 	outOfFold bool
 	isGuest   bool          // the sender's client has no password
 	timeout   time.Duration // how long the sender waits; 0 if it does not say
+	proof     []byte        // see TableHashes.Proof; only for a model that takes a person column
 }
 
 // busyReply is the reply to a request that was shed.
@@ -38,8 +40,11 @@ func (q voteRequest) encode(withOriginals bool) []byte {
 	columns := widthOf(q.rows)
 	b := make([]byte, 0, 24+maxNumberBytes*len(q.rows)*columns)
 	b = protowire.AppendVarint(b, uint64(len(q.rows)))
-	b = append(b, flag(q.outOfFold, isOutOfFold)|flag(q.isGuest, isFromGuest))
+	b = append(b, flag(q.outOfFold, isOutOfFold)|flag(q.isGuest, isFromGuest)|flag(q.proof != nil, hasProof))
 	b = protowire.AppendVarint(b, uint64((q.timeout + time.Millisecond - 1).Milliseconds()))
+	if q.proof != nil {
+		b = protowire.AppendBytes(b, q.proof)
+	}
 	b = protowire.AppendVarint(b, uint64(columns))
 	for j := range columns {
 		for _, row := range q.rows {
@@ -57,6 +62,9 @@ func decodeRequest(b []byte) (q voteRequest, err error) {
 	q.outOfFold = flags&isOutOfFold != 0
 	q.isGuest = flags&isFromGuest != 0
 	q.timeout = time.Duration(min(next(&r, protowire.ConsumeVarint), math.MaxInt32)) * time.Millisecond
+	if flags&hasProof != 0 {
+		q.proof = next(&r, protowire.ConsumeBytes)
+	}
 	columns := r.count(1)
 	if q.rows, err = r.emptyRows(n, columns); err != nil {
 		return q, err

@@ -12,7 +12,7 @@ import (
 )
 
 func TestARequestKeepsItsRowsAndOptions(t *testing.T) {
-	sent := voteRequest{outOfFold: true, isGuest: true, timeout: 1500 * time.Millisecond, rows: []ml.Row{
+	sent := voteRequest{outOfFold: true, isGuest: true, proof: []byte("hmac"), timeout: 1500 * time.Millisecond, rows: []ml.Row{
 		{ml.ParseCell("01067"), ml.ParseCell(" pro"), ml.Number(-5.125)},
 		{ml.Value{}.WithOriginal("NA"), table.Bool(false), ml.Number(math.Pi)},
 	}}

@@ -149,3 +149,24 @@ def test_persons_in_the_index_are_recognised(share: Share) -> None:
     _, X, y = clinic()
     node = share(lambda rows: (rows.pulse > 0).astype(int), X.set_index("patient_id"), y.to_numpy())
     assert "Tinyville" not in json.dumps(caucus.Node(node.url).ask("/card"))
+
+
+@pytest.mark.filterwarnings("ignore:.*seems to identify persons", "ignore:the model still uses")
+@pytest.mark.parametrize(
+    ("bo_has", "ana_drops", "labels"), [("all", None, 2), ("fewer", None, 1), ("no ids", ["patient_id"], 1)]
+)
+def test_only_a_teammate_with_the_whole_table_asks_by_person(
+    share: Share, bo_has: str, ana_drops: list[str] | None, labels: int
+) -> None:
+    model, X, y = clinic()
+    X, y = X[::8], y[::8]
+    ana = share(model, X, y, name="ana", drop=ana_drops, held_out=False)
+    table = {"all": X, "fewer": X[1:], "no ids": X.drop(columns="patient_id")}[bo_has]
+    bo = share(lambda rows: (rows.pulse > 0).astype(int), table, y[table.index], name="bo", join=ana.join_link)
+
+    def votes_of_ana(node: caucus.Node) -> int:
+        rows = [{"patient_id": patient, "town": "Oslo", "pulse": 0} for patient in ("P2", "P3")]
+        answers = [node.ask("/consensus", {"features": row, "wait": "all"}) for row in rows]
+        return len({vote["label"] for answer in answers for vote in answer["votes"] if vote["name"] == "ana"})
+
+    assert (votes_of_ana(bo), votes_of_ana(caucus.Node(bo.url))) == (labels, 1)

@@ -2,8 +2,6 @@ package heldout
 
 import (
 	"context"
-	"crypto/hmac"
-	"crypto/sha256"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
@@ -37,21 +35,6 @@ type request struct {
 	Version   uint32 `json:"version"`            // the caller's Member.Version; see votesFor
 }
 
-// proof returns the HMAC by which asker proves that it has the same table as this node. It returns nil if the table's
-// content could be guessed, since the HMAC would then prove nothing.
-func (h *Votes) proof(asker identity.ID, inOrder bool) []byte {
-	hash := h.hashes.Cells
-	if inOrder {
-		hash = h.hashes.Order
-	}
-	if hash == nil {
-		return nil
-	}
-	mac := hmac.New(sha256.New, hash)
-	mac.Write([]byte(asker))
-	return mac.Sum(nil)
-}
-
 // maxPerMessage returns the maximum number of votes in one message, given the model's number of labels.
 func maxPerMessage(labels int) int { return 1 + 100_000/(1+labels) }
 
@@ -61,8 +44,7 @@ func (h *Votes) answer(ctx context.Context, from identity.ID, question []byte) (
 	if len(question) > 20*limit+100 || json.Unmarshal(question, &r) != nil || len(r.Positions) > limit {
 		return nil, fmt.Errorf("request out-of-fold predictions for at most %d rows", limit)
 	}
-	proof := h.proof(from, r.InOrder)
-	if proof == nil || !hmac.Equal(r.Proof, proof) {
+	if !h.hashes.Accepts(r.Proof, from, r.InOrder) {
 		return nil, errOtherTable
 	}
 	own := h.own.Load()
@@ -161,7 +143,7 @@ func (h *Votes) Of(ctx context.Context, m *team.Member, rows []int) (all []ml.Pr
 	}
 	for part := range slices.Chunk(rows, maxPerMessage(len(m.Labels))) {
 		r := request{Positions: part, InOrder: m.Match == team.SameOrder, Version: self.Version}
-		r.Proof = h.proof(self.ID, r.InOrder)
+		r.Proof = h.hashes.Proof(self.ID, r.InOrder)
 		if !r.InOrder {
 			r.Positions = table.Pick(h.positions().of, part)
 		}

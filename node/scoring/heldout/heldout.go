@@ -99,6 +99,10 @@ func New(c Config, m ml.Model, minRows int) *Votes {
 	if c.Table.Len() >= max(weight.MinRows, minRows) { // a smaller table could be guessed from its hash
 		h.hashes = team.TableHashes{Cells: rowmatch.TableDigest(c.Table.Keys()), Order: rowmatch.OrderDigest(c.Table.Labels, c.Table.Y, c.Table.Numbers)}
 	}
+	if !c.Table.StatesPersons {
+		isDropped := func(name string) bool { return slices.Contains(c.Table.Dropped, name) }
+		h.hashes.Persons = slices.DeleteFunc(slices.Clone(c.Table.Identifying), isDropped)
+	}
 	if train.IsFittedOn(m, c.Table) {
 		unseen, _ := train.CrossValPredict(context.Background(), c.Table, m, nil) // cannot fail: the result was cached in training
 		h.own.Store(newByRow(unseen.Rows, unseen.Answers))
