@@ -87,5 +87,5 @@ func testSampleIsCountedAndCannotBeFetched(t *simulation.T) {
 	}
 	report := ana.asOwner("GET /privacy")
 	has(t, report, "Yes: members get the features of up to 1,000 rows", "stay blank: doctor", "--send-rows=false")
-	has(t, report, "training rows, without targets", "rounded to two digits", api.SentGains)
+	has(t, report, "training rows, without targets", "rounded to three digits", api.SentGains)
 }
