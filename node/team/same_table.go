@@ -154,7 +154,7 @@ func matchTables(team []*Member, learned LearnedWeights) {
 		m.SplitsPersons = m.Match >= SameOrder && team[0].StatesPersons && !m.knowsPersons() && !m.IsTrusted
 		hasOurRows := m.Match == OtherColumns || m.Match < SameIDs && m.Profile != nil && team[0].RowIDs.Matches(m.RowIDs)
 		m.HasOtherColumns = hasOurRows && m.Lacks(team[0].Names) != ""
-		if m.Match == SameIDs || m.HasOtherColumns {
+		if m.Match >= SameOrder || m.HasOtherColumns {
 			m.tableDigest = team[0].Digest
 		}
 		if !m.CanVote() {

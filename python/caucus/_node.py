@@ -29,7 +29,7 @@ LOCAL = ("http://localhost:", "http://127.0.0.1:")  # no proxy can reach these
 # Uses no proxy. It is built once, since each new opener loads all TLS root certificates.
 _DIRECT = build_opener(proxies={})
 shared = []  # the nodes of this notebook, the last one last
-Body = bytes | Iterable[bytes] | None
+_Body = bytes | Iterable[bytes] | None
 
 
 class Node(contextlib.AbstractContextManager):
@@ -251,7 +251,7 @@ class Node(contextlib.AbstractContextManager):
         columns, meta = columnar.decode(self._send("/consensus", body, _socket_timeout(meta), columnar.CONTENT_TYPE))
         return list(map(list, columns)), meta
 
-    def _send(self, path: str, body: Body, timeout: float | None, content_type: str = "") -> bytes:
+    def _send(self, path: str, body: _Body, timeout: float | None, content_type: str = "") -> bytes:
         if self._fingerprint:
             self._find_password()
             # A public route would take a wrong password for that of a guest.
@@ -266,7 +266,7 @@ class Node(contextlib.AbstractContextManager):
         return self._request(path, body, timeout, content_type)
 
     def _request(
-        self, path: str, body: Body, timeout: float | None, content_type: str, method: str | None = None
+        self, path: str, body: _Body, timeout: float | None, content_type: str, method: str | None = None
     ) -> bytes:
         bearer = Secret("Bearer " + self.password.strip())
         if not (bearer.isascii() and bearer.isprintable()):  # the error of http.client would quote it

@@ -35,10 +35,12 @@ def team(models, X, y):
         yield nodes[0]
 
 
+@pytest.mark.filterwarnings("ignore::FutureWarning")
 def test_a_certain_tree_does_not_overrule_a_cautious_model():
     X, y = table(400, 1)
     X_new, y_new = table(1000, 2)
-    cautious, certain = linear_model.LogisticRegression(C=0.001), tree.DecisionTreeClassifier(random_state=0)
+    cautious = linear_model.LogisticRegression(C=0.001, class_weight="balanced")
+    certain = tree.DecisionTreeClassifier(random_state=0)
     with team({"cautious": cautious, "certain": certain}, X, y) as node:
         assert cautious.score(X_new, y_new) > certain.score(X_new, y_new) + 0.2
         assert caucus.Classifier(node).score(X_new, y_new) > cautious.score(X_new, y_new) - 0.02

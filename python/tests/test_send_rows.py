@@ -72,7 +72,7 @@ def test_the_advice_scores_teammates_and_adds_the_gains(share: Share, capsys: Ou
     assert gains.alone["ana"] == pytest.approx(ana.worth["alone"], rel=0.05)
     assert gains.loc["bo", ["alone", "together", "verdict"]].isna().all()
     headings, first, second = (line.split() for line in str(result).splitlines()[-3:])
-    assert ("MAE" in headings) == is_number
+    assert ("RMSE" if is_number else "AUC") in headings
     assert first[:2] == ["ana", "120"] and second == "bo - - - does not report".split()
     assert "<td>does not report</td>" in result._repr_html_().split("<table>")[2]
 
