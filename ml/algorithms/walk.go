@@ -1,6 +1,7 @@
 package algorithms
 
 import (
+	"runtime"
 	"slices"
 	"sync"
 )
@@ -69,6 +70,25 @@ func (gr *treeBatch) leaves(row []uint32) [lanes]step {
 	}
 }
 
+// preloadedPerRow limits the size of the trees that preload reads. Of larger ones, the rows visit too small a part.
+const preloadedPerRow = 50
+
+// preload brings the batch and its trees into the CPU cache by reading them in order. Otherwise each first visit to a node
+// waits for the memory, and a forest takes up to twice as long.
+func (gr *treeBatch) preload(trees []tree) {
+	const stepsPerLine, nodesPerLine = 8, 5 // of 64 bytes
+	var sum step
+	for i := 0; i < len(gr.steps); i += stepsPerLine {
+		sum += gr.steps[i]
+	}
+	for _, t := range trees {
+		for i := 0; i < len(t); i += nodesPerLine {
+			sum += step(t[i][column])
+		}
+	}
+	runtime.KeepAlive(sum)
+}
+
 // walk finds each row's leaf in every tree. It passes them to the callback in tree order, up to eight at a time: leaves[i]
 // belongs to trees[first+i]. The packed trees are cached, so trees must be the same in every call.
 func (w *walker) walk(trees []tree, rows [][]uint8, reach func(row, first int, leaves []node)) {
@@ -90,6 +110,9 @@ func (w *walker) walk(trees []tree, rows [][]uint8, reach func(row, first int, l
 		}
 		for k := range w.batches {
 			own := trees[k*lanes : min((k+1)*lanes, len(trees))]
+			if len(w.batches[k].steps) <= preloadedPerRow*len(some) {
+				w.batches[k].preload(own)
+			}
 			for i := range some {
 				indexes := w.batches[k].leaves(cells[i*width:][:width])
 				for lane, t := range own {
