@@ -31,7 +31,7 @@ const (
 	replyLabelBytes = 16 // a member's vote in classification
 	replyValueBytes = 80 // and in regression
 
-	clientBatchRows = 1000 // what Caucus's own clients send, whatever the size of the team
+	clientBatchRows = 1000 // what Caucus's own clients send of a wide table, whatever the size of the team
 )
 
 // checkJSONSize refuses a text that would need too much memory to parse.

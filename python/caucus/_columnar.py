@@ -56,4 +56,6 @@ def decode(message: bytes) -> tuple[list[Sequence[Any]], Any]:
 
 
 def _without_nan(numbers: Sequence[float]) -> Sequence[float | None]:
-    return [x if x == x else None for x in numbers] if math.isnan(sum(numbers)) else numbers
+    numpy = sys.modules.get("numpy")
+    has_nan = numpy.isnan(numbers).any() if numpy else math.isnan(sum(numbers))
+    return [x if x == x else None for x in numbers] if has_nan else numbers

@@ -15,6 +15,8 @@ from ._ids import ids_in_index
 from ._table import is_sparse, part_of, sliceable
 
 BATCH_ROWS = 1000
+LARGE_BATCH_ROWS = 5000  # for narrow tables: most models take far longer per row in small calls
+LARGE_BATCH_VALUES = 250_000
 # A value takes 8 bytes, and a request at most 1 MB without the password, or 64 MB with it.
 GUEST_BATCH_VALUES = 100_000
 BATCH_VALUES = 4_000_000
@@ -49,12 +51,7 @@ class InputTable:
         """Yield the reply for each batch. Only one in JSON has the members' votes."""
         if self._names and self.count > 1:
             options = {**options, "is_table": True}
-        values = BATCH_VALUES if node.password else GUEST_BATCH_VALUES
-        if self._sparse is not None:
-            values = min(values, SPARSE_BATCH_VALUES)
-        if with_votes:
-            values //= 8  # JSON repeats each name
-        size = max(1, min(BATCH_ROWS, values // max(1, self._width)))
+        size = self._batch_rows(bool(node.password), "timeout" in options, with_votes)
         if self._card.get("id_column") and self.count:  # equal parts: a short last one could hide another table's ids
             size = math.ceil(self.count / math.ceil(self.count / size))
         for start in range(0, self.count, size):
@@ -64,6 +61,18 @@ class InputTable:
                 batch = self._batch(slice(start, start + size))
                 columns, reply = node._ask_columnar(batch, {"names": self._names, **options})
                 yield reply, columns
+
+    def _batch_rows(self, is_owner: bool, has_timeout: bool, with_votes: bool) -> int:
+        """Return how many rows a request has. A user's timeout is meant for BATCH_ROWS."""
+        values = BATCH_VALUES if is_owner else GUEST_BATCH_VALUES
+        if self._sparse is not None:
+            values = min(values, SPARSE_BATCH_VALUES)
+        if with_votes:
+            values //= 8  # JSON repeats each name
+        width = max(1, self._width, len(self._card["columns"]), len(self._card["classes"] or ()))
+        if is_owner and not has_timeout and LARGE_BATCH_ROWS * width <= LARGE_BATCH_VALUES:
+            return LARGE_BATCH_ROWS
+        return max(1, min(BATCH_ROWS, values // max(1, self._width)))
 
     def _batch(self, rows: slice) -> Columns:
         """Return the columns of some rows. Only here does a sparse table get its zeros."""

@@ -216,6 +216,21 @@ def test_a_model_from_an_older_library_is_shared() -> None:
     assert Model(model, X, y).card["row_wise"] is False
 
 
+@pytest.mark.parametrize(("rowwise", "timeout"), [(True, None), (True, 60), (False, None)])
+def test_only_a_row_wise_model_without_a_timeout_gets_large_calls(share: Share, rowwise, timeout) -> None:
+    sizes = []
+
+    def model(rows):
+        sizes.append(len(rows))
+        return (rows.a > 0).astype(int).to_numpy()
+
+    table = pd.DataFrame(np.random.default_rng(0).normal(size=(40_003, 2)), columns=["a", "b"])
+    expected = (table.a > 0).astype(int)
+    node = share(model, table[:200], expected[:200], rowwise=rowwise, held_out=False)
+    assert caucus.Classifier(node, timeout=timeout).predict(table[200:]).tolist() == expected[200:].tolist()
+    assert (max(sizes) > 1000) == (rowwise and not timeout)
+
+
 def test_a_guest_can_predict_a_wide_table(share: Share) -> None:
     wide = pd.DataFrame(np.random.default_rng(0).integers(2, size=(1000, 140))).add_prefix("c")
     model = DecisionTreeClassifier().fit(wide[:120], y)

@@ -34,9 +34,10 @@ import (
 )
 
 const (
-	version  = 1
-	maxRows  = 1000      // in one call, which cannot be interrupted
-	maxReply = 256 << 20 // bytes; enough for maxRows rows with 30,000 classes
+	version   = 1
+	maxRows   = 1000      // in one call, which cannot be interrupted
+	maxValues = 250_000   // in a call with more rows
+	maxReply  = 256 << 20 // bytes; enough for maxRows rows with 30,000 classes
 )
 
 // Model is a model in a Python process.
@@ -91,7 +92,7 @@ func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, er
 	limited, stop := m.server.WhileResponsive(ctx)
 	defer stop()
 	predictions := make([]ml.Prediction, 0, len(rows))
-	for part := range slices.Chunk(rows, maxRows) {
+	for part := range slices.Chunk(rows, m.rowsPerCall()) {
 		got, err := m.call(limited, part)
 		if err != nil {
 			if !errors.Is(ctx.Err(), context.Canceled) { // a cancelled request is no fault of the model
@@ -103,6 +104,14 @@ func (m *Model) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, er
 	}
 	m.problem.Store("")
 	return predictions, nil
+}
+
+// rowsPerCall is higher for a row-wise model, since package queue keeps its calls short.
+func (m *Model) rowsPerCall() int {
+	if !m.card.RowWise {
+		return maxRows
+	}
+	return max(maxRows, maxValues/max(1, len(m.card.Columns), len(m.card.Labels)))
 }
 
 func (m *Model) call(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {

@@ -107,14 +107,24 @@ func TestReplies(t *testing.T) {
 }
 
 func TestALargeTableTakesSeveralCallsOnOneConnection(t *testing.T) {
-	var calls atomic.Int64
-	server, model := start(t, card, func(r *http.Request, rows []ml.Row) []columnar.Column {
-		calls.Add(1)
-		return always(nil, 0, 1, nil, nil)(r, rows)
-	})
-	got, err := model.Predict(t.Context(), slices.Repeat(oneRow, 2001))
-	if err != nil || len(got) != 2001 || calls.Load() != 3 || server.connections.Load() != 1 {
-		t.Errorf("%d predictions, %d calls, %d connections, %v", len(got), calls.Load(), server.connections.Load(), err)
+	for _, c := range []struct {
+		name, card string
+		rows       int
+	}{
+		{"a call has 1,000 rows", strings.Replace(card, `"row_wise": true`, `"row_wise": false`, 1), 2001},
+		{"a row-wise model gets 250,000 values or probabilities", card, 250_001},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			var calls atomic.Int64
+			server, model := start(t, c.card, func(r *http.Request, rows []ml.Row) []columnar.Column {
+				calls.Add(1)
+				return always(nil, 0, 1, nil, nil)(r, rows)
+			})
+			got, err := model.Predict(t.Context(), slices.Repeat(oneRow, c.rows))
+			if err != nil || len(got) != c.rows || calls.Load() != 3 || server.connections.Load() != 1 {
+				t.Errorf("%d predictions, %d calls, %d connections, %v", len(got), calls.Load(), server.connections.Load(), err)
+			}
+		})
 	}
 }
 
