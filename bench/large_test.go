@@ -62,7 +62,7 @@ func TestLargeFile(t *testing.T) {
 		fmt.Printf("%-58s %.1f s; scikit-learn %.1f s, with n_jobs=-1 %.1f s\n", "300,000 rows", ours, plain, allCores)
 		ratios, tuned, usual = append(ratios, plain/ours), append(tuned, allCores/ours), mib
 	}
-	judge("a large file, against pandas and scikit-learn", ratios, 2.5)
+	judge("a large file, against pandas and scikit-learn", ratios, 4)
 	slices.Sort(tuned)
 	fmt.Printf("%-58s %.2f times\n", "the same, if its forests have n_jobs=-1", tuned[1])
 

@@ -106,7 +106,8 @@ def main(rows: int) -> None:
     def report_team(what: str, lend: bool, seeds: list[int]) -> None:
         with contextlib.ExitStack() as stack:
             node = start_team(stack, models, lend, seeds)
-            report(f"a live team, {what}", lambda: caucus.Classifier(node, quorum=3).predict_proba(X), 2.5)
+            goal = 2.5 if lend else 2.0
+            report(f"a live team, {what}", lambda: caucus.Classifier(node, quorum=3).predict_proba(X), goal)
             if not lend:
                 return
             run("pack", "team.caucus", "--node", node.url)

@@ -23,6 +23,16 @@ type Model interface {
 // A Row has one value for each column of the card, in that order.
 type Row []Value
 
+// NewRows returns rows of unknown values that share one allocation.
+func NewRows(count, columns int) []Row {
+	rows := make([]Row, count)
+	values := make(Row, count*columns)
+	for i := range rows {
+		rows[i] = values[i*columns:][:columns:columns]
+	}
+	return rows
+}
+
 // At returns the value at an index, or an unknown value if the row is too short.
 func (r Row) At(index int) Value {
 	if index >= len(r) {

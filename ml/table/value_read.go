@@ -90,10 +90,21 @@ var missingMarkers = map[string]bool{
 	"1.#ind": false, "-1.#ind": false, "1.#qnan": false, "-1.#qnan": false,
 }
 
+// beginsMarker has the first bytes of missingMarkers, in both cases. It spares most cells the look-up.
+var beginsMarker = func() (begins [256]bool) {
+	for marker := range missingMarkers {
+		if marker != "" {
+			begins[marker[0]] = true
+			begins[strings.ToUpper(marker)[0]] = true
+		}
+	}
+	return begins
+}()
+
 // findMissingMarker looks s up in missingMarkers, ignoring case. It runs for every cell, so it avoids allocating.
 func findMissingMarker(s string) (inAnyColumn, found bool) {
 	var small [20]byte // fits the longest marker
-	if len(s) > len(small) {
+	if len(s) > len(small) || s != "" && !beginsMarker[s[0]] {
 		return false, false
 	}
 	for i, b := range []byte(s) {

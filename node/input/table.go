@@ -269,10 +269,6 @@ func (t *TableReader) Next() (*Chunk, error) {
 // Take is like Next, but returns up to limit rows.
 func (t *TableReader) Take(limit int) (*Chunk, error) {
 	p := &Chunk{Rows: Rows{Names: t.names, FromFile: true, target: t.target}, table: t}
-	isPlain := make([]bool, len(t.forms))
-	for i, form := range t.forms {
-		isPlain[i] = form == table.Form{}
-	}
 	for len(p.Cells) < limit {
 		raw, err := t.NextRaw()
 		if err == io.EOF {
@@ -281,27 +277,39 @@ func (t *TableReader) Take(limit int) (*Chunk, error) {
 		if err != nil {
 			return nil, err
 		}
-		row, right := slices.Clone(raw), ""
-		for i, v := range raw {
-			switch {
-			case i == t.target: // keep the true target out of the row that members get
-				right = t.trueAnswer(i, table.FormatRaw(v))
-				row[i] = ml.Value{}
-			case !isPlain[i] || !table.IsPlain(v):
-				row[i] = t.value(i, table.FormatRaw(v))
-			}
-		}
 		p.Cells = append(p.Cells, raw)
-		p.Values = append(p.Values, row)
-		p.Truth = append(p.Truth, right)
 	}
 	if len(p.Cells) == 0 {
 		return nil, io.EOF
 	}
+	p.Values, p.Truth = t.parse(p.Cells)
 	if t.own.IsImageModel() {
 		return p, t.takeImages(p)
 	}
 	p.cells, p.forms = p.Cells, t.forms
 	p.markPercentages(t.own.Columns, t.ownNames)
 	return p, nil
+}
+
+// parse returns the values of raw rows, and their true targets. The target stays out of the row that members get.
+func (t *TableReader) parse(cells []ml.Row) (rows []ml.Row, truth []string) {
+	isPlain := make([]bool, len(t.forms))
+	for j, form := range t.forms {
+		isPlain[j] = form == table.Form{}
+	}
+	rows = ml.NewRows(len(cells), len(t.forms))
+	truth = make([]string, len(cells))
+	for i, raw := range cells {
+		for j, v := range raw {
+			switch {
+			case j == t.target:
+				truth[i] = t.trueAnswer(j, table.FormatRaw(v))
+			case isPlain[j] && table.IsPlain(v):
+				rows[i][j] = v
+			default:
+				rows[i][j] = t.value(j, table.FormatRaw(v))
+			}
+		}
+	}
+	return rows, truth
 }

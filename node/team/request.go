@@ -2,6 +2,7 @@ package team
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -13,8 +14,11 @@ import (
 //
 //	how many rows, the sum of its flags, its timeout in milliseconds or 0, any proof, how many columns, then the values
 //
-// The values are in column order, and short decimals are integers. Both make a table compress much better. The reply
-// to a request that was shed has no predictions.
+// The values of each block of rows are in column order, and short decimals are integers. Both make a table compress much
+// better. The reply to a request that was shed has no predictions.
+
+// blockRows keeps a block in the CPU cache while its columns are read.
+const blockRows = 256
 
 // The flags of a request.
 const (
@@ -46,9 +50,11 @@ func (q voteRequest) encode(withOriginals bool) []byte {
 		b = protowire.AppendBytes(b, q.proof)
 	}
 	b = protowire.AppendVarint(b, uint64(columns))
-	for j := range columns {
-		for _, row := range q.rows {
-			b = appendValue(b, row[j], withOriginals)
+	for block := range slices.Chunk(q.rows, blockRows) {
+		for j := range columns {
+			for _, row := range block {
+				b = appendValue(b, row[j], withOriginals)
+			}
 		}
 	}
 	return b
@@ -70,9 +76,11 @@ func decodeRequest(b []byte) (q voteRequest, err error) {
 		return q, err
 	}
 	whole := string(b)
-	for j := range columns {
-		for _, row := range q.rows {
-			row[j] = r.value(whole)
+	for block := range slices.Chunk(q.rows, blockRows) {
+		for j := range columns {
+			for _, row := range block {
+				row[j] = r.value(whole)
+			}
 		}
 	}
 	return q, r.err

@@ -27,6 +27,16 @@ func TestARequestKeepsItsRowsAndOptions(t *testing.T) {
 	}
 }
 
+func TestARequestKeepsTheOrderOfItsRowsAcrossBlocks(t *testing.T) {
+	var sent voteRequest
+	for i := range 2*blockRows + 1 {
+		sent.rows = append(sent.rows, ml.Row{ml.Number(float64(i)), ml.Text(fmt.Sprint("row ", i))})
+	}
+	if got, err := decodeRequest(sent.encode(false)); err != nil || !reflect.DeepEqual(got, sent) {
+		t.Errorf("got %+v, %v", got, err)
+	}
+}
+
 func FuzzANumberArrivesExactly(f *testing.F) {
 	for _, x := range []float64{0, math.Copysign(0, -1), 5.1, -1e-6, 1e-7, math.Pi, 999999999.999999, 1e9, 1e300} {
 		f.Add(x)

@@ -73,22 +73,16 @@ func Decode(message []byte, meta any) ([]ml.Row, error) {
 	if err := checkLengths(h, len(numbers)); err != nil {
 		return nil, err
 	}
-	width := len(h.Columns)
-	rows := make([]ml.Row, h.Rows)
-	values := make(ml.Row, h.Rows*width)
-	for i := range rows {
-		rows[i] = values[i*width : (i+1)*width : (i+1)*width]
-	}
-	for j, cells := range h.Columns {
-		for i, cell := range cells {
-			rows[i][j] = cell
-		}
-		if cells != nil {
-			continue
-		}
-		for _, row := range rows {
-			row[j] = ml.Number(math.Float64frombits(binary.LittleEndian.Uint64(numbers)))
-			numbers = numbers[numberSize:]
+	rows := ml.NewRows(h.Rows, len(h.Columns))
+	for i, row := range rows { // by rows, which take four times the memory of the message
+		at := i * numberSize
+		for j, cells := range h.Columns {
+			if cells != nil {
+				row[j] = cells[i]
+				continue
+			}
+			row[j] = ml.Number(math.Float64frombits(binary.LittleEndian.Uint64(numbers[at:])))
+			at += h.Rows * numberSize
 		}
 	}
 	return rows, nil

@@ -18,11 +18,8 @@ func encodeRows(features []ml.Column, rows []ml.Row) ([]byte, error) {
 			return nil, fmt.Errorf("the model takes %d features, not %d", len(features), len(row))
 		}
 	}
-	columns := make([]columnar.Column, len(features))
+	columns := numericColumns(features, rows)
 	for j := range features {
-		if !features[j].Text {
-			columns[j].Numbers = numbersIn(rows, j)
-		}
 		if columns[j].Numbers != nil {
 			continue
 		}
@@ -37,26 +34,33 @@ func encodeRows(features []ml.Column, rows []ml.Row) ([]byte, error) {
 
 var caucusFormat wire.Format = wire.Caucus{}
 
-// numbersIn returns column j, or nil if a float64 cannot stand for one of its cells: a text, a long id, or a code such
+// numericColumns leaves a column empty if a float64 cannot stand for one of its cells: a text, a long id, or a code such
 // as 01067.
-func numbersIn(rows []ml.Row, j int) []float64 {
+func numericColumns(features []ml.Column, rows []ml.Row) []columnar.Column {
 	const maxExactInteger = 1 << 53
-	numbers := make([]float64, len(rows))
-	for i, row := range rows {
-		x, isNumber := row[j].Number()
-		isCode := row[j].HasOriginal() && table.IsCode(row[j].Original())
-		switch {
-		case isCode, math.Abs(x) >= maxExactInteger:
-			return nil
-		case isNumber:
-			numbers[i] = x
-		case row[j].IsUnknown():
-			numbers[i] = math.NaN()
-		default:
-			return nil
+	columns := make([]columnar.Column, len(features))
+	for j := range features {
+		if !features[j].Text {
+			columns[j].Numbers = make([]float64, len(rows))
 		}
 	}
-	return numbers
+	for i, row := range rows {
+		for j, v := range row {
+			x, isNumber := v.Number()
+			switch c := &columns[j]; {
+			case c.Numbers == nil:
+			case v.HasOriginal() && table.IsCode(v.Original()), math.Abs(x) >= maxExactInteger:
+				c.Numbers = nil
+			case isNumber:
+				c.Numbers[i] = x
+			case v.IsUnknown():
+				c.Numbers[i] = math.NaN()
+			default:
+				c.Numbers = nil
+			}
+		}
+	}
+	return columns
 }
 
 // The columns of a reply.

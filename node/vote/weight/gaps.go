@@ -35,7 +35,7 @@ func gapCosts(card ml.Card) (costs []int) {
 
 // UnmeasuredGap names the costliest feature that row lacks, if the model's prediction interval does not hold without
 // those. Otherwise it returns "".
-func (n Importance) UnmeasuredGap(row ml.Row) string {
+func (n *Importance) UnmeasuredGap(row ml.Row) string {
 	total, largest, name := 0, 0, ""
 	for j, cost := range n.gapCosts {
 		if cost <= 0 || n.hasValue(row, j) {

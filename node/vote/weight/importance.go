@@ -43,7 +43,7 @@ func ImportanceOf(card ml.Card) Importance {
 }
 
 // MissingShare returns the total importance of the columns in which row has a missing value or an unseen category.
-func (n Importance) MissingShare(row ml.Row) (part float64) {
+func (n *Importance) MissingShare(row ml.Row) (part float64) {
 	for j, v := range row[:min(len(row), len(n.columns))] {
 		if _, isNumber := v.Number(); !isNumber && !n.canRead(j, v) {
 			part += n.shares[j]
@@ -57,7 +57,7 @@ const minMissingLoss = 0.3
 
 // MissingColumns names a few columns that are scarce in rows, the most important first. missingLoss says how much worse
 // the model is without them: 1 means no better than a constant prediction. Below minMissingLoss it is 0.
-func (n Importance) MissingColumns(rows []ml.Row) (names []string, missingLoss float64) {
+func (n *Importance) MissingColumns(rows []ml.Row) (names []string, missingLoss float64) {
 	var lacking []int
 	loss := 0.0
 	for j := range n.columns {
@@ -76,7 +76,7 @@ func (n Importance) MissingColumns(rows []ml.Row) (names []string, missingLoss f
 
 // MissingLosses returns each row's loss, as in MissingColumns, from the columns that are scarce in rows. It returns nil if
 // there are none. Other gaps cost nothing here: the model was probably trained and validated with such gaps.
-func (n Importance) MissingLosses(rows []ml.Row) []float64 {
+func (n *Importance) MissingLosses(rows []ml.Row) []float64 {
 	var scarce []int
 	for j, loss := range n.losses {
 		if loss > 0 && n.isScarce(rows, j) {
@@ -99,7 +99,7 @@ func (n Importance) MissingLosses(rows []ml.Row) []float64 {
 }
 
 // isScarce reports whether no row has a value in the column, or at most a third do although most training rows had one.
-func (n Importance) isScarce(rows []ml.Row, column int) bool {
+func (n *Importance) isScarce(rows []ml.Row, column int) bool {
 	values, limit := 0, len(rows)/3
 	if n.columns[column].Empty {
 		limit = 0
@@ -122,13 +122,13 @@ func boundedLoss(loss float64) float64 {
 	return min(loss, 1-Negligible)
 }
 
-func (n Importance) hasValue(row ml.Row, column int) bool {
+func (n *Importance) hasValue(row ml.Row, column int) bool {
 	v := row.At(column)
 	_, isNumber := v.Number()
 	return isNumber || n.canRead(column, v)
 }
 
-func (n Importance) canRead(column int, v ml.Value) bool {
+func (n *Importance) canRead(column int, v ml.Value) bool {
 	c := &n.columns[column]
 	word, isText := v.Text()
 	switch {
@@ -147,7 +147,7 @@ func (n Importance) canRead(column int, v ml.Value) bool {
 
 // ExtraMargin estimates the added error for a row outside the training range, and returns the column that adds most. It
 // assumes that the target continues linearly. It ignores dates, since new rows always have later ones.
-func (n Importance) ExtraMargin(row ml.Row) (margin float64, column int) {
+func (n *Importance) ExtraMargin(row ml.Row) (margin float64, column int) {
 	largest := 0.0
 	for j := 0; j < min(len(row), len(n.columns)) && n.width > 0; j++ {
 		c := &n.columns[j]

@@ -218,7 +218,7 @@ func (s *Space) distances(out []float64, row []Cell) {
 	for c, cell := range row {
 		if !cell.Known {
 			floats.Sub(out, s.squares[c])
-		} else if cell.Feature >= 0 {
+		} else if cell.Feature >= 0 && cell.X != 0 {
 			floats.AddScaled(out, -2*cell.X, s.means[cell.Feature])
 		}
 	}
