@@ -106,25 +106,38 @@ func (m *svm) damping(wave []float64, missing []int) float64 {
 }
 
 // fitHyperplane returns the weights of one hyperplane, found by dual coordinate descent (Hsieh et al., 2008, "A dual coordinate
-// descent method for large-scale linear SVM").
+// descent method for large-scale linear SVM"). As with their shrinking, most rounds skip the rows that are settled.
 func fitHyperplane(ctx context.Context, x [][]float64, goals []goal, random *rand.Rand) []float64 {
 	const (
 		rounds    = 100
 		tolerance = 0.1
+		recheck   = 10   // rounds between two passes over all rows
+		fewRows   = 1000 // so many rows are quick without shrinking
+		settled   = 0.1  // a row whose dual stays at a bound in spite of such a residual is unlikely to move soon
 	)
 	border, duals := make([]float64, len(x[0])), make([]float64, len(x))
-	for range rounds {
+	squares := make([]float64, len(x))
+	for i, row := range x {
+		squares[i] = floats.Dot(row, row)
+	}
+	isSettled := make([]bool, len(x))
+	for round := range rounds {
+		isFull := len(x) <= fewRows || round < recheck || round%recheck == recheck-1
 		worst := 0.0
 		for _, i := range random.Perm(len(x)) {
+			if isSettled[i] && !isFull {
+				continue
+			}
 			residual := goals[i].score - floats.Dot(border, x[i])
-			change := max(goals[i].down, min(duals[i]+residual/floats.Dot(x[i], x[i]), goals[i].up)) - duals[i]
+			change := max(goals[i].down, min(duals[i]+residual/squares[i], goals[i].up)) - duals[i]
+			isSettled[i] = change == 0 && math.Abs(residual) > settled
 			if change != 0 {
 				worst = max(worst, math.Abs(residual))
 				duals[i] += change
 				floats.AddScaled(border, change, x[i])
 			}
 		}
-		if worst < tolerance || ctx.Err() != nil {
+		if isFull && worst < tolerance || ctx.Err() != nil {
 			break
 		}
 	}

@@ -30,3 +30,10 @@ func TestClassifiersFitNonlinearDecisionBoundary(t *testing.T) {
 		}
 	}
 }
+
+func TestSVMFitsTheBoundaryOfATableWhoseSettledRowsItSkips(t *testing.T) {
+	m, test := fit(t, "svm", ring(5000, 1)), ring(1000, 2)
+	if inside, outside := found(m, test, 0), found(m, test, 1); min(inside, outside) < 0.98 {
+		t.Errorf("it finds %.3f and %.3f of the labels, want 0.98", inside, outside)
+	}
+}
