@@ -170,3 +170,23 @@ def test_only_a_teammate_with_the_whole_table_asks_by_person(
         return len({vote["label"] for answer in answers for vote in answer["votes"] if vote["name"] == "ana"})
 
     assert (votes_of_ana(bo), votes_of_ana(caucus.Node(bo.url))) == (labels, 1)
+
+
+def score_of_ana(board: Any) -> dict[str, Any]:
+    return next(member for member in board["members"] if member["name"] == "ana")
+
+
+@pytest.mark.filterwarnings("ignore:.*seems to identify persons")
+def test_an_evaluation_is_no_lookup_for_teammates(share: Share) -> None:
+    model, X, y = clinic()
+    ana = share(model, X, y, name="ana")
+    own = X.drop(columns="patient_id").assign(pulse=X.pulse + 0.5)
+    bo = share(lambda rows: (rows.pulse > 0).astype(int), own, y.sample(frac=1).to_numpy(), name="bo", join=ana.join_link)
+    guesses = X[::8].assign(town="Oslo", pulse=0.0)
+    assert score_of_ana(ana.evaluate(guesses, y[::8]))["correct"] == 40
+    assert score_of_ana(bo.evaluate(guesses, y[::8]))["correct"] == 20
+
+    # Her training rows do not count as new, and a wrong id does not change that.
+    for ids in X.patient_id, "P" + X.patient_id:
+        score = score_of_ana(bo.evaluate(X.assign(patient_id=ids), y))
+        assert (score["origin"], score.get("rank")) == ("knows_part", None)
