@@ -92,7 +92,7 @@ func (h *Host) protectPersons(d *draft, wanted spec) {
 	isStated := d.parent.persons != nil && t == nil || t != nil && t.StatesPersons
 	isNoted := d.parent.rows == nil && t != nil && t.Persons != nil // by the table
 	if !isStated && !isNoted && d.Persons.Features != nil {
-		const text = "%s seems to identify persons, so it is blank in the requests of guests, and of teammates with another table. %v"
+		const text = "%s seems to identify persons, so it is blank in the requests of guests, and of teammates who cannot prove to know their targets. %v"
 		h.note(d, fmt.Sprintf(text, phrase.Names(d.Persons.Features), advice.DenyPersons))
 	}
 }

@@ -51,6 +51,10 @@ type Dataset struct {
 	hasVisits     bool     // its ids may end in a visit number
 	anonymous     []int    // the rows that have no id in it
 
+	// PersonHashes has the rowmatch.PersonDigest of each column that may name persons and is not dropped, by ml.ColumnKey.
+	// It is empty if Read has found Persons.
+	PersonHashes map[string][]byte
+
 	knownPersons map[string]bool // see HasPerson
 
 	NotDropped []string       // the optional names in Options.Drop that the table lacks
@@ -201,6 +205,7 @@ func choose(rows *tablefile.Table, o Options) (*Dataset, error) {
 	canonical := ml.Card{Target: t.Target, Labels: t.Labels, Columns: t.Columns}.Canonical()
 	t.Target, t.Labels, t.Columns = canonical.Target, canonical.Labels, canonical.Columns
 	t.Spelling = canonical.Spelling
+	f.hashPersons(t)
 	if err := f.ignore(t, ignored); err != nil {
 		return nil, err
 	}

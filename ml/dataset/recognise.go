@@ -163,6 +163,16 @@ func (f *file) identifiesPersons(t *Dataset, c *table.Column) bool {
 	return count >= ml.ManyPersons && 2*count >= len(t.knownPersons)
 }
 
+// hashPersons sets t.PersonHashes. It does so with NoPersons too, since a teammate may see persons in the same column.
+func (f *file) hashPersons(t *Dataset) {
+	t.PersonHashes = map[string][]byte{}
+	for _, c := range f.Columns {
+		if t.Persons == nil && mayHavePersons(c) {
+			t.PersonHashes[ml.ColumnKey(c.Name)] = rowmatch.PersonDigest(idsIn(c), t.Labels, t.Y, t.Numbers)
+		}
+	}
+}
+
 // oneHotPersons returns the columns that each mark the rows of one person, such as patient_id_P7.
 func (f *file) oneHotPersons() (names []string) {
 	if f.hasNoPersons {

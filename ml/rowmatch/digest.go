@@ -8,8 +8,11 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
+	"strings"
+	"unicode"
 
 	"caucus/ml"
+	"caucus/ml/table"
 )
 
 // TableDigest returns a hash of the keys of all rows, whatever their order.
@@ -50,6 +53,45 @@ func OrderDigest(labels []string, y []int, numbers []float64) []byte {
 		hash.Write(keys[l])
 	}
 	return hash.Sum(nil)
+}
+
+// PersonDigest hashes each id with its target, whatever the order of the rows. It skips rows without an id. Like OrderDigest,
+// it returns nil if somebody who knows the ids could guess the targets.
+func PersonDigest(ids, labels []string, y []int, numbers []float64) []byte {
+	var rows []int
+	for row, id := range ids {
+		if id != "" {
+			rows = append(rows, row)
+		}
+	}
+	slices.SortFunc(rows, func(a, b int) int {
+		byID := compareIDs(ids[a], ids[b])
+		if numbers != nil {
+			return cmp.Or(byID, cmp.Compare(numbers[a], numbers[b]))
+		}
+		return cmp.Or(byID, y[a]-y[b])
+	})
+	if numbers != nil {
+		numbers = table.Pick(numbers, rows)
+	} else {
+		y = table.Pick(y, rows)
+	}
+	text := OrderDigest(labels, y, numbers)
+	if text == nil {
+		return nil
+	}
+	for _, row := range rows {
+		text = append(append(text, ids[row]...), 0)
+	}
+	hash := sha256.Sum256(text)
+	return hash[:]
+}
+
+// compareIDs sorts P9 before P10. Otherwise a pattern in the targets of numbered persons would look irregular.
+func compareIDs(a, b string) int {
+	stemA := strings.TrimRightFunc(a, unicode.IsDigit)
+	stemB := strings.TrimRightFunc(b, unicode.IsDigit)
+	return cmp.Or(strings.Compare(stemA, stemB), len(a)-len(b), strings.Compare(a, b))
 }
 
 // isIrregular reports whether a target column is too irregular to be guessed, or to match another by chance. Sorted

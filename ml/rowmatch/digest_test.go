@@ -3,6 +3,7 @@ package rowmatch
 import (
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"testing"
 )
 
@@ -38,5 +39,28 @@ func TestOrderDigestExistsOnlyForIrregularTargetOrder(t *testing.T) {
 	}
 	if OrderDigest(nil, nil, long) == nil || !slices.Equal(OrderDigest(nil, nil, long), OrderDigest(nil, nil, short)) {
 		t.Error("the digits of the numbers matter")
+	}
+}
+
+func TestPersonDigestCoversIDsAndTargetsInAnyOrder(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 1))
+	var ids []string
+	var numbers []float64
+	for row := range 200 {
+		ids = append(ids, "P"+strconv.Itoa(row))
+		numbers = append(numbers, random.Float64())
+	}
+	digest := PersonDigest(ids, nil, nil, numbers)
+	if digest == nil || PersonDigest(ids, nil, nil, slices.Sorted(slices.Values(numbers))) != nil {
+		t.Error("only targets that rise with the id can be guessed")
+	}
+	slices.Reverse(ids)
+	slices.Reverse(numbers)
+	if !slices.Equal(digest, PersonDigest(ids, nil, nil, numbers)) {
+		t.Error("the order of the rows changes the digest")
+	}
+	ids[0] = "P200" // it keeps its position among the ids
+	if slices.Equal(digest, PersonDigest(ids, nil, nil, numbers)) {
+		t.Error("another id does not change the digest")
 	}
 }

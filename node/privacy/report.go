@@ -195,9 +195,9 @@ var sentTerms = map[string]string{
 func (f Facts) table(name string) [][]string {
 	switch name {
 	case "columns":
-		return columnsTable(f.Card.Columns)
+		return columnsTable(f.Card.Columns, slices.Concat(f.Card.Dropped, f.Card.Identifying, f.Whole.PersonNames()))
 	case "same":
-		return columnsTable(f.Card.Groups.Same)
+		return columnsTable(f.Card.Groups.Same, nil)
 	case "means":
 		return groupsTable(f.Card.Groups, f.Card.Card)
 	}

@@ -13,12 +13,12 @@ import (
 	"caucus/ml/onnx"
 )
 
-func columnsTable(list []ml.Column) [][]string {
+func columnsTable(list []ml.Column, private []string) [][]string {
 	rows := [][]string{{"feature", "rare categories", "predictive power", "values"}}
 	isMeasured := slices.ContainsFunc(list, func(c ml.Column) bool { return c.Tells > 0 }) // Tells is 0 for all external models
 	for _, c := range list {
 		rare, tells := strconv.Itoa(c.Hidden), "-"
-		if c.IsFreeText() { // its categories are neither listed nor counted
+		if c.IsFreeText() || c.Text && slices.Contains(private, c.Name) { // its categories are neither listed nor counted
 			rare = "-"
 		}
 		if isMeasured {

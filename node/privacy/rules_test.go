@@ -53,6 +53,7 @@ var rules = map[string]map[string]rule{
 	"team.Card": {
 		"Folds": setting, "Digest": digest, "Skew": digits(2), "Standard": name, "Credit": name,
 		"Order": digest, "Spare": name, "Identifying": name, "HandsOut": digest, "LentAnswers": ofAll, "Minor": label,
+		"PersonProof": digest,
 	},
 	"compare.Signature":    {"Frequency": digest, "Size": digest},
 	"team.RowIDs":          {"Column": name},

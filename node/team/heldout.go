@@ -72,16 +72,18 @@ func (t *Team) SetConsecutiveFolds() {
 // the target column in file order; see Card.Digest and Card.Order. A hash is nil if the data could be guessed from it.
 type TableHashes struct {
 	Cells, Order []byte
-	Persons      []string // the columns in Cells that seem to identify persons
 }
 
 // Proof returns the HMAC by which asker proves that it has the same table, or only the same target column. It returns nil
 // if that could be guessed, since the HMAC would then prove nothing.
 func (h TableHashes) Proof(asker identity.ID, inOrder bool) []byte {
-	hash := h.Cells
 	if inOrder {
-		hash = h.Order
+		return proofOf(h.Order, asker)
 	}
+	return proofOf(h.Cells, asker)
+}
+
+func proofOf(hash []byte, asker identity.ID) []byte {
 	if hash == nil {
 		return nil
 	}

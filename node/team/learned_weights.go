@@ -195,7 +195,7 @@ func (v *View) fingerprint() uint64 {
 	for _, m := range v.Voters {
 		if m.CanVote() {
 			fmt.Fprint(h, m.ID, m.Name, m.Version, m.version, m.Online, m.LentInUse != nil, m.Lent != nil, m.Mismatch.Swapped, m.Match, m.Folds, m.LeakCheck, m.PoolID != 0)
-			fmt.Fprint(h, m.IsTrusted)
+			fmt.Fprint(h, m.IsTrusted, m.BlankPersons)
 		}
 		if m.Lent != nil {
 			fmt.Fprint(h, m.Lent.Version)

@@ -30,6 +30,7 @@ type Member struct {
 	Match           Match            // how closely its training table matches this node's
 	HasOtherColumns bool             // it has this node's rows, and relies on a feature that they lack here
 	SplitsPersons   bool             // it has this node's rows, but its folds ignore the persons that this node states
+	BlankPersons    string           // a person column that its model may rely on, and that it blanks in this node's requests
 	TableID, PoolID int              // equal for members trained on the same table: see vote.Ballot
 	IsTrusted       bool             // --trust names it: its out-of-fold predictions count at face value, and it is not audited
 	Entries
@@ -47,6 +48,8 @@ type Member struct {
 	tableDigest       string   // Digest, or this node's if it has this node's rows
 	HasNamesake       bool     // see findNamesakes
 	hasUnfitLentModel bool     // Lent is nil because the copy has other columns or labels than the card
+
+	unblankedCopy *LentModel // the lent model in use, if only that gets a person column from this node
 
 	queue *queue.Queue // set only for this node
 }
@@ -116,6 +119,10 @@ type Card struct {
 	StatesPersons bool `json:"states_persons,omitempty"` // stated or recognised persons group its folds
 
 	Identifying []string `json:"identifying,omitempty"` // ml.Persons.Features, which a copy of the model must not get from guests
+
+	// PersonProof is the member's own PersonHashes.proof for Identifying. It tells a teammate whether its proof will be
+	// accepted, and is of no use under another ID.
+	PersonProof []byte `json:"person_proof,omitempty"`
 
 	// Credit says how well each model predicts this member's training rows; the key is the ID of the model's owner. It covers
 	// the models that teammates have lent to the member, and the member's own, which is scored out of fold.

@@ -2,6 +2,7 @@ package team
 
 import (
 	"context"
+	"crypto/hmac"
 	"slices"
 
 	"caucus/cluster/identity"
@@ -18,34 +19,89 @@ func (p *Profile) withoutPersons(ctx context.Context, rows []ml.Row) []ml.Row {
 	return blanks{indexes: p.personal}.apply(rows)
 }
 
-// withoutUnprovenPersons blanks the features that identify persons in a teammate's request. A teammate who proves to have
-// every cell of this node's table knows each person's target already, so the columns of that table stay. A model may
-// need them, as for the title in a passenger's name.
-func (t *Team) withoutUnprovenPersons(own *Profile, from identity.ID, q voteRequest) []ml.Row {
-	if own.personal == nil {
-		return q.rows
+// PersonHashes is dataset.Dataset.PersonHashes: for each person column, a hash of all its values with their targets.
+type PersonHashes map[string][]byte
+
+// proof returns the HMAC by which a member proves that it knows the target of each person in the named columns. It returns
+// nil if h lacks one of them.
+func (h PersonHashes) proof(member identity.ID, columns []string) []byte {
+	var key []byte
+	for _, name := range columns {
+		hash := h[ml.ColumnKey(name)]
+		if hash == nil {
+			return nil
+		}
+		key = append(key, hash...)
 	}
-	hidden := own.personal
-	if table := t.tableHashes(); table.Accepts(q.proof, from, false) {
-		isProven := func(j int) bool { return slices.Contains(table.Persons, own.Columns[j].Name) }
-		hidden = slices.DeleteFunc(slices.Clone(hidden), isProven)
-	}
-	return blanks{indexes: hidden}.apply(q.rows)
+	return proofOf(key, member)
 }
 
-// proofFor returns this node's proof of its table, or nil if that member has another table.
-func (t *Team) proofFor(id identity.ID) []byte {
-	v := t.CurrentView()
-	if m := v.Member(id); m == nil || m.Match != SameCells {
-		return nil
-	}
-	return t.tableHashes().Proof(v.Self.ID, false)
+// match reports whether h has the persons and targets of the table behind a member's card.
+func (h PersonHashes) match(owner identity.ID, card *Card) bool {
+	return len(card.PersonProof) > 0 && hmac.Equal(card.PersonProof, h.proof(owner, card.Identifying))
 }
 
-func (t *Team) tableHashes() TableHashes {
+// SetPersons sets the hashes of this node's table, and publishes its own proof. Call it before the cluster starts.
+func (t *Team) SetPersons(hashes PersonHashes) {
+	t.Update(func(f *Facts) { f.personHashes = hashes })
+	self := t.CurrentView().Self
+	if proof := hashes.proof(self.ID, self.Identifying); proof != nil {
+		t.changeCard(func(p *Profile) { p.PersonProof = proof })
+	}
+}
+
+func (t *Team) personHashes() PersonHashes {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.table
+	return t.facts.personHashes
+}
+
+// withoutUnprovenPersons blanks the features that identify persons in a teammate's request, unless the teammate proves to
+// know each person's target already. A model may need such a feature, as for the title in a passenger's name.
+func (t *Team) withoutUnprovenPersons(own *Profile, from identity.ID, q voteRequest) []ml.Row {
+	if len(q.proof) > 0 && hmac.Equal(q.proof, t.personHashes().proof(from, own.Identifying)) {
+		return q.rows
+	}
+	return blanks{indexes: own.personal}.apply(q.rows)
+}
+
+// proof returns this node's proof for the member, or nil if that would not accept it.
+func (r *remote) proof() []byte {
+	if r.card.PersonProof == nil {
+		return nil
+	}
+	hashes := r.team.personHashes()
+	if !hashes.match(r.id, &r.card) {
+		return nil
+	}
+	return hashes.proof(r.team.CurrentView().Self.ID, r.card.Identifying)
+}
+
+// checkPersons sets BlankPersons or unblankedCopy, if m's node blanks a feature that its model may rely on. own has the
+// hashes of this node's table.
+func (m *Member) checkPersons(own PersonHashes) {
+	_, isRemote := m.model.(peerModel)
+	k := slices.IndexFunc(m.personal, func(j int) bool { return !m.Columns[j].Ignored })
+	if !isRemote || k < 0 || own.match(m.ID, &m.Card) {
+		return
+	}
+	switch {
+	case m.LentInUse == nil, m.LentInUse.IsPredictions() && m.Online: // its node votes on the rows that are not lent
+		m.BlankPersons = m.Columns[m.personal[k]].Name
+	case !m.LentInUse.IsPredictions():
+		m.unblankedCopy = m.LentInUse
+	}
+}
+
+// predictByCopy replaces the predictions of m's node, which has blanked a person column, by those of its lent model, which
+// votes in the ensemble. Only the node knows its training rows, so its flags stay.
+func (m *Member) predictByCopy(ctx context.Context, rows []ml.Row, fromNode []ml.Prediction) ([]ml.Prediction, error) {
+	predictions, err := m.VotingWith(m.unblankedCopy).Predict(ctx, rows, 0)
+	for k := range predictions {
+		predictions[k].Trained = fromNode[k].Trained
+		predictions[k].KnowsPart = fromNode[k].KnowsPart
+	}
+	return predictions, err
 }
 
 // personalFeatures returns the indexes of the features that identify persons. The card of an earlier release does not

@@ -33,7 +33,7 @@ type voteRequest struct {
 	outOfFold bool
 	isGuest   bool          // the sender's client has no password
 	timeout   time.Duration // how long the sender waits; 0 if it does not say
-	proof     []byte        // see TableHashes.Proof; only for a model that takes a person column
+	proof     []byte        // see PersonHashes.proof; only for a model that takes a person column
 }
 
 // busyReply is the reply to a request that was shed.

@@ -141,13 +141,16 @@ func (p *Profile) knowsPersons() bool {
 }
 
 // HasOurFolds reports whether m has out-of-fold predictions for this node's rows. m may be this node.
-func (m *Member) HasOurFolds() bool { return m.Match >= SameOrder && m.HasFolds() && !m.SplitsPersons }
+func (m *Member) HasOurFolds() bool { return m.Match >= SameOrder && m.hasFairFolds() }
+
+// hasFairFolds reports whether m has out-of-fold predictions that are like the votes that this node gets from it.
+func (m *Member) hasFairFolds() bool { return m.HasFolds() && !m.SplitsPersons && m.BlankPersons == "" }
 
 // matchTables finds out which members were trained on the same table, and sets their Match, TableID and PoolID. team[0] is
 // this node.
 func matchTables(team []*Member, learned LearnedWeights) {
 	canPool := func(m *Member) bool {
-		return m.HasFolds() && !m.SplitsPersons && !slices.Contains(learned.Disbelieved, m.ID)
+		return m.hasFairFolds() && !slices.Contains(learned.Disbelieved, m.ID)
 	}
 	for i, m := range team {
 		m.Match = team[0].Profile.MatchOf(m.Profile)

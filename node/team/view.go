@@ -33,7 +33,8 @@ type Facts struct {
 
 	IsTrainingRow IsTrainingRow // nil without a table or an id column
 
-	queue *queue.Queue // for this node's model
+	queue        *queue.Queue // for this node's model
+	personHashes PersonHashes // of this node's table
 
 	Fixed    api.FixedWeights // the weights of --weights
 	weighted *Named           // the members of --weights; may be nil
@@ -191,6 +192,7 @@ func (f Facts) member(where cluster.Member) *Member {
 	own := cmp.Or(f.Schema, f.Cards[f.Self.ID])
 	m.Profile = p.inUnitOf(own.Card.Card)
 	m.OtherTask = otherTask(own, m.Profile)
+	m.checkPersons(f.personHashes)
 	return m.VotingWith(m.LentInUse)
 }
 

@@ -1,7 +1,10 @@
 """The node reads the training rows as the user means them: whose they are, and which column is the target."""
 
 import json
+import pathlib
 import re
+import subprocess
+import time
 from collections.abc import Callable
 from typing import Any
 
@@ -12,9 +15,10 @@ from sklearn.compose import make_column_transformer
 from sklearn.linear_model import LinearRegression, LogisticRegression
 from sklearn.neighbors import KNeighborsRegressor
 from sklearn.pipeline import make_pipeline
-from sklearn.preprocessing import OneHotEncoder
+from sklearn.preprocessing import FunctionTransformer, OneHotEncoder
 
 import caucus
+from caucus._child import program
 
 Share = Callable[..., caucus.Node]
 
@@ -151,25 +155,104 @@ def test_persons_in_the_index_are_recognised(share: Share) -> None:
     assert "Tinyville" not in json.dumps(caucus.Node(node.url).ask("/card"))
 
 
+def passengers(rows: int, seed: int) -> tuple[Any, Any]:
+    """Return X and y. The target is a coin, and the title in the name gives it away."""
+    random = numpy.random.default_rng(seed)
+    y = pandas.Series(random.permutation(rows) % 2, name="survived")
+    names = [f"N{seed}x{i}, {'Mrs' if survived else 'Mr'}. A" for i, survived in enumerate(y)]
+    return pandas.DataFrame({"Name": names, "pulse": random.normal(size=rows).round(3)}), y
+
+
+def by_pulse(rows: Any) -> Any:
+    return (rows.pulse > 0).astype(int)
+
+
+def correct_votes_of_ana(node: caucus.Node, X: Any, y: Any) -> int:
+    answer = node.ask("/consensus", {"instances": X.to_dict("records"), "wait": "all"})
+    labels = next(vote["labels"] for vote in answer["votes"] if vote["name"] == "ana")
+    return sum(answer["classes"][label] == str(target) for label, target in zip(labels, y))
+
+
 @pytest.mark.filterwarnings("ignore:.*seems to identify persons", "ignore:the model still uses")
 @pytest.mark.parametrize(
-    ("bo_has", "ana_drops", "labels"), [("all", None, 2), ("fewer", None, 1), ("no ids", ["patient_id"], 1)]
-)
-def test_only_a_teammate_with_the_whole_table_asks_by_person(
-    share: Share, bo_has: str, ana_drops: list[str] | None, labels: int
-) -> None:
+    ("case", "recovered"),
+    [
+        ("same", 120), ("shuffled, with other columns", 120), ("bo denies persons", 120), ("one fewer", 60),
+        ("one other target", 60), ("no names", 60), ("dropped", 60), ("stated", 60), ("guessable", 60),
+        ("repeated", 60),
+    ],
+)  # fmt: skip
+def test_only_a_teammate_who_knows_all_targets_asks_by_person(share: Share, case: str, recovered: int) -> None:
+    X, y = passengers(120, seed=0)
+    if case == "guessable":
+        X["Name"] = (y.rank(method="first")).astype(int).map("P{}".format)
+    asked = X.assign(pulse=X.pulse + 9), y  # no training rows
+    if case == "repeated":
+        X = pandas.concat([X, X.assign(pulse=X.pulse + 1)], ignore_index=True)
+        y = pandas.concat([y, y], ignore_index=True)
+    encoder = make_column_transformer((OneHotEncoder(handle_unknown="ignore"), ["Name"]))
+    model = make_pipeline(encoder, LogisticRegression()).fit(X, y)
+    settings = {"dropped": {"drop": ["Name"]}, "stated": {"person": "Name"}}.get(case, {})
+    ana = share(model, X, y, name="ana", held_out=False, **settings)
+    table, targets = {
+        "shuffled, with other columns": (X.assign(pulse=-X.pulse, deck=X.index % 3).sample(frac=1, random_state=0), y),
+        "one fewer": (X[1:], y),
+        "one other target": (X, y.where(y.index > 0, 1 - y)),
+        "no names": (X.drop(columns="Name"), y),
+    }.get(case, (X, y))
+    person = "none" if case in ("bo denies persons", "repeated") else None
+    own = make_pipeline(make_column_transformer(("passthrough", ["pulse"])), LogisticRegression())
+    targets = targets[table.index]
+    bo = share(own.fit(table, targets), table, targets, name="bo", join=ana.join_link, person=person, held_out=False)
+    assert correct_votes_of_ana(bo, *asked) == recovered
+    assert score_of_ana(bo.evaluate(*asked))["correct"] == recovered
+    assert correct_votes_of_ana(caucus.Node(bo.url), *asked) == 60
+
+
+def title(rows: Any) -> Any:
+    return rows.Name.astype(str).str.contains("Mrs").to_frame().astype(float)
+
+
+@pytest.mark.filterwarnings("ignore:.*seems to identify persons")
+@pytest.mark.parametrize(("bo_has_names", "correct"), [(True, 100), (False, 50)])
+def test_a_teammate_is_weighted_by_the_votes_that_it_gives(share: Share, bo_has_names: bool, correct: int) -> None:
+    X, y = passengers(200, seed=0)
+    y = y.where(y.index % 20 > 0, 1 - y)
+    model = make_pipeline(FunctionTransformer(title), LogisticRegression()).fit(X, y)
+    ana = share(model, X, y, name="ana", held_out=None)
+    table = X.assign(deck=X.index % 3) if bo_has_names else X.drop(columns="Name")
+    own = make_pipeline(make_column_transformer(("passthrough", ["pulse"])), LogisticRegression()).fit(table, y)
+    bo = share(own, table, y, name="bo", join=ana.join_link, held_out=None)
+    board = bo.evaluate()
+    assert correct_votes_of_ana(bo, *passengers(100, seed=1)) == correct
+    assert bool(score_of_ana(board).get("rank")) == bo_has_names
+    assert (board.to_frame().weight["ana"] > 0.6) == bo_has_names
+
+
+@pytest.mark.filterwarnings("ignore:.*seems to identify persons")
+def test_a_lent_model_is_evaluated_with_the_persons_that_it_gets(share: Share) -> None:
     model, X, y = clinic()
-    X, y = X[::8], y[::8]
-    ana = share(model, X, y, name="ana", drop=ana_drops, held_out=False)
-    table = {"all": X, "fewer": X[1:], "no ids": X.drop(columns="patient_id")}[bo_has]
-    bo = share(lambda rows: (rows.pulse > 0).astype(int), table, y[table.index], name="bo", join=ana.join_link)
+    ana = share(model, X, y, name="ana", lend=True)
+    own = X.drop(columns="patient_id").assign(pulse=X.pulse + 0.5)
+    bo = share(by_pulse, own, y.sample(frac=1, random_state=0).to_numpy(), name="bo", join=ana.join_link)
+    visits = X[::8].assign(town="Oslo", pulse=0.0), y[::8]
+    deadline = time.monotonic() + 60
+    while correct_votes_of_ana(bo, *visits) < 40:  # until the copy has arrived
+        assert time.monotonic() < deadline
+    assert score_of_ana(bo.evaluate(*visits))["correct"] == 40
+    assert not score_of_ana(bo.evaluate(X, y)).get("rank")
 
-    def votes_of_ana(node: caucus.Node) -> int:
-        rows = [{"patient_id": patient, "town": "Oslo", "pulse": 0} for patient in ("P2", "P3")]
-        answers = [node.ask("/consensus", {"features": row, "wait": "all"}) for row in rows]
-        return len({vote["label"] for answer in answers for vote in answer["votes"] if vote["name"] == "ana"})
 
-    assert (votes_of_ana(bo), votes_of_ana(caucus.Node(bo.url))) == (labels, 1)
+@pytest.mark.filterwarnings("ignore:.*seems to identify persons")
+def test_a_pack_counts_its_ids(share: Share, tmp_path: pathlib.Path) -> None:
+    model, X, y = clinic()
+    node = share(model, X, y, lend=True)
+
+    def output_of(*command: str) -> str:
+        return subprocess.check_output([program(), *command, "--node", node.url], text=True)
+
+    assert "categories in them: 41" in output_of("pack", str(tmp_path / "team.caucus"))  # with Tinyville
+    assert re.search(r"patient_id +- +-", output_of("privacy"))
 
 
 def score_of_ana(board: Any) -> dict[str, Any]:
@@ -181,7 +264,7 @@ def test_an_evaluation_is_no_lookup_for_teammates(share: Share) -> None:
     model, X, y = clinic()
     ana = share(model, X, y, name="ana")
     own = X.drop(columns="patient_id").assign(pulse=X.pulse + 0.5)
-    bo = share(lambda rows: (rows.pulse > 0).astype(int), own, y.sample(frac=1).to_numpy(), name="bo", join=ana.join_link)
+    bo = share(by_pulse, own, y.sample(frac=1, random_state=0).to_numpy(), name="bo", join=ana.join_link)
     guesses = X[::8].assign(town="Oslo", pulse=0.0)
     assert score_of_ana(ana.evaluate(guesses, y[::8]))["correct"] == 40
     assert score_of_ana(bo.evaluate(guesses, y[::8]))["correct"] == 20

@@ -82,6 +82,7 @@ func Write(v *team.View, own Own, policy Policy) (*api.Pack, error) {
 		card := m.Original()
 		card.RowIDs = nil // a pack has no table to match, and the sketch is private
 		card.Signature = compare.Signature{}
+		card.PersonProof = nil
 		card.Credit = withoutOverruledDoubts(card.Credit, v)
 		if v.IsAlone {
 			card.Number = withSpread(card.Number, v.OwnValidation.Spread)
@@ -204,10 +205,11 @@ func (f *file) fixWeights(v *team.View, ids map[identity.ID]identity.ID) error {
 func countUnlisted(columns []ml.Column, file []byte) (n int) {
 	model, err := onnx.Load(file, onnx.Options{FeatureNames: ml.Names(columns)}) // it fails for a built-in model
 	for j, c := range columns {
-		n += c.Hidden
-		if err == nil && c.IsFreeText() {
-			n += len(model.Categories(j))
+		unlisted := c.Hidden
+		if err == nil && c.Text && len(c.Values) == 0 { // the card has no count for free text or a private column
+			unlisted = max(unlisted, len(model.Categories(j)))
 		}
+		n += unlisted
 	}
 	return n
 }

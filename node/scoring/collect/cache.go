@@ -172,6 +172,8 @@ func (c *Cache) predictions(ctx context.Context, v *team.View, q Query, m *team.
 	now := record{Model: Hash(m.Card.Card, v.Self.Names.List), Version: m.Version, Votes: map[uint64]ml.Prediction{}}
 	if from.Copy {
 		now.Version = crc32.ChecksumIEEE(m.LentInUse.File)
+	} else if m.BlankPersons != "" { // its votes differ once it gets that column
+		now.Version = ^now.Version
 	}
 	c.mu.Lock()
 	old := c.records[from]

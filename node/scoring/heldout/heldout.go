@@ -99,10 +99,6 @@ func New(c Config, m ml.Model, minRows int) *Votes {
 	if c.Table.Len() >= max(weight.MinRows, minRows) { // a smaller table could be guessed from its hash
 		h.hashes = team.TableHashes{Cells: rowmatch.TableDigest(c.Table.Keys()), Order: rowmatch.OrderDigest(c.Table.Labels, c.Table.Y, c.Table.Numbers)}
 	}
-	if !c.Table.StatesPersons {
-		isDropped := func(name string) bool { return slices.Contains(c.Table.Dropped, name) }
-		h.hashes.Persons = slices.DeleteFunc(slices.Clone(c.Table.Identifying), isDropped)
-	}
 	if train.IsFittedOn(m, c.Table) {
 		unseen, _ := train.CrossValPredict(context.Background(), c.Table, m, nil) // cannot fail: the result was cached in training
 		h.own.Store(newByRow(unseen.Rows, unseen.Answers))
@@ -123,6 +119,9 @@ func Start(t *team.Team, c Config) *Votes {
 	}
 	h.team = t
 	t.SetTable(h.hashes)
+	if h.hashes.Cells != nil && c.Table.Persons == nil { // a notebook states its persons after the table was read
+		t.SetPersons(c.Table.PersonHashes)
+	}
 	t.Cluster.Handle(topic, h.answer)
 	t.Update(func(f *team.Facts) { f.LookUp = h.lookUp })
 	if c.RowIDs != nil {

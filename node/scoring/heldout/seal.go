@@ -81,6 +81,7 @@ func (h *Votes) Unseal(text []byte, owner identity.ID, ids *team.RowIDs) (found 
 // that the tables behind any two files can be compared. h may be nil.
 func (h *Votes) ForFile(card *team.Card) {
 	var noTeam identity.Token
+	card.PersonProof = nil // it is only for requests to a node
 	if h == nil {
 		return
 	}
