@@ -66,7 +66,7 @@ const (
 
 // Notes on one member, printed after the member's name.
 var (
-	Offline  = hint("offline", "offline{{if .scored}}, so its score is an earlier one{{end}}")
+	Offline  = hint("offline", "offline{{if .scored}}, so the score is an earlier one{{end}}")
 	Fitting  = hint("fitting", "not evaluated yet: it is still cross-validating its model")
 	NotAsked = hint("not_asked", "not evaluated: another table, and {{if .answers}}only lent predictions{{else}}no lent model{{end}}"+
 		"{{if .swapped}}. Its class labels seem swapped, so it has no weight{{end}}")

@@ -86,10 +86,11 @@ func (m *Member) checkPersons(own PersonHashes) {
 		return
 	}
 	switch {
-	case m.LentInUse == nil, m.LentInUse.IsPredictions() && m.Online: // its node votes on the rows that are not lent
-		m.BlankPersons = m.Columns[m.personal[k]].Name
-	case !m.LentInUse.IsPredictions():
+	case m.LentInUse != nil && !m.LentInUse.IsPredictions():
 		m.unblankedCopy = m.LentInUse
+	case m.StatesPersons: // its folds hold out whole persons, whose ids tell a model about as much as a blank
+	case m.LentInUse == nil || m.Online: // its node votes on the rows that are not lent
+		m.BlankPersons = m.Columns[m.personal[k]].Name
 	}
 }
 

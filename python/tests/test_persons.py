@@ -230,6 +230,17 @@ def test_a_teammate_is_weighted_by_the_votes_that_it_gives(share: Share, bo_has_
 
 
 @pytest.mark.filterwarnings("ignore:.*seems to identify persons")
+def test_a_teammate_with_repeated_ids_as_a_feature_keeps_its_rank(share: Share) -> None:
+    X, noise, ids = visits()
+    X, y = X.assign(patient_id=ids), 3 * X.a + noise
+    ana = share(LinearRegression().fit(X, y), X, y, name="ana", held_out=None)
+    bo = share(KNeighborsRegressor(1).fit(X, y), X, y, name="bo", join=ana.join_link, held_out=None)
+    board = bo.evaluate()
+    assert score_of_ana(board)["rank"] == 1
+    assert board.to_frame().weight["ana"] > 0.8
+
+
+@pytest.mark.filterwarnings("ignore:.*seems to identify persons")
 def test_a_lent_model_is_evaluated_with_the_persons_that_it_gets(share: Share) -> None:
     model, X, y = clinic()
     ana = share(model, X, y, name="ana", lend=True)
