@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -109,6 +110,20 @@ func memory(cmd *exec.Cmd, figure string) (mib int) {
 		fmt.Sscan(string(after), &mib)
 	}
 	return mib / 1024
+}
+
+// cpuSeconds returns the CPU time that running programs have used, as Linux reports it.
+func cpuSeconds(programs []*exec.Cmd) (seconds float64) {
+	const ticksPerSecond = 100
+	for _, cmd := range programs {
+		stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", cmd.Process.Pid))
+		fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
+		for _, field := range fields[11:13] { // utime and stime in proc(5)
+			ticks, _ := strconv.ParseFloat(field, 64)
+			seconds += ticks / ticksPerSecond
+		}
+	}
+	return seconds
 }
 
 func waitForAll(t *testing.T, question string) {

@@ -84,8 +84,10 @@ func batch(t *testing.T, program string) func() costs {
 	state := os.Getenv("CAUCUS_STATE_DIR")
 	return func() costs {
 		t.Setenv("CAUCUS_STATE_DIR", state) // it has the owner's password
-		seconds, _, _ := timed(t, program, "consensus", file, "--node", urls[0], "--save", filepath.Join(t.TempDir(), "out.csv"))
+		before := cpuSeconds(nodes)
+		seconds, cpu, _ := timed(t, program, "consensus", file, "--node", urls[0], "--save", filepath.Join(t.TempDir(), "out.csv"))
 		return costs{
+			"predicting 100,000 rows: CPU time":          cpu + cpuSeconds(nodes) - before,
 			"predicting 100,000 rows: time":              seconds,
 			"predicting 100,000 rows: the node's memory": float64(memory(nodes[0], "VmRSS:")),
 		}
