@@ -7,6 +7,7 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"unicode"
@@ -82,6 +83,9 @@ func PersonDigest(ids, labels []string, y []int, numbers []float64) []byte {
 	}
 	for _, row := range rows {
 		text = append(append(text, ids[row]...), 0)
+	}
+	for _, x := range numbers { // OrderDigest has only their ranking. Parsers may differ in the last digits of a float64.
+		text = binary.LittleEndian.AppendUint32(text, math.Float32bits(float32(x)))
 	}
 	hash := sha256.Sum256(text)
 	return hash[:]

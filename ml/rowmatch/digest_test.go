@@ -1,6 +1,7 @@
 package rowmatch
 
 import (
+	"math"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -58,6 +59,17 @@ func TestPersonDigestCoversIDsAndTargetsInAnyOrder(t *testing.T) {
 	slices.Reverse(numbers)
 	if !slices.Equal(digest, PersonDigest(ids, nil, nil, numbers)) {
 		t.Error("the order of the rows changes the digest")
+	}
+	numbers[0] = math.Nextafter(numbers[0], 1)
+	if !slices.Equal(digest, PersonDigest(ids, nil, nil, numbers)) {
+		t.Error("a rounding error changes the digest")
+	}
+	doubled := slices.Clone(numbers)
+	for i := range doubled {
+		doubled[i] *= 2
+	}
+	if slices.Equal(digest, PersonDigest(ids, nil, nil, doubled)) {
+		t.Error("the ranking of the targets suffices for the digest")
 	}
 	ids[0] = "P200" // it keeps its position among the ids
 	if slices.Equal(digest, PersonDigest(ids, nil, nil, numbers)) {
