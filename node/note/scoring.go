@@ -80,7 +80,8 @@ var (
 	Reported      = warning("reported", "out-of-fold predictions as reported by its owner. Until new rows confirm them, they earn no more weight than the model auto would")
 	KnowsPart     = warning("knows_part", "was trained on some of these rows, with other columns or rounding. "+newRows)
 	SplitsPersons = hint("splits_persons", "not evaluated: its folds may split a person. Its owner must name the person column too")
-	BlankPersons  = hint("blank_persons", `not evaluated: may rely on {{printf "%.40s" .column}}, which identifies persons, and is blank in your requests. `+newRows)
+	BlankPersons  = hint("blank_persons", `{{if not .ranked}}not evaluated: {{end}}may rely on {{printf "%.40s" .column}}, which identifies persons, `+
+		"and is blank in your requests. If these are no persons, its owner can say so")
 	RandomFolds   = hint("random_folds", "no rank: its folds are random, but a teammate has these rows in time order. "+newRows)
 	LacksColumn   = hint("lacks_column", `not evaluated: may rely on {{printf "%.40s" .column}}, which your rows lack. `+newRows)
 	OtherValues   = hint("other_values", `not evaluated: has your rows, with other values in {{printf "%.40s" .column}}. `+newRows)

@@ -86,10 +86,11 @@ func (m *Member) checkPersons(own PersonHashes) {
 		return
 	}
 	switch {
-	case m.LentInUse != nil && !m.LentInUse.IsPredictions():
+	case m.LentInUse.IsPredictions(): // they were made with the column, like its out-of-fold predictions
+	case m.LentInUse != nil:
 		m.unblankedCopy = m.LentInUse
 	case m.StatesPersons: // its folds hold out whole persons, whose ids tell a model about as much as a blank
-	case m.LentInUse == nil || m.Online: // its node votes on the rows that are not lent
+	default:
 		m.BlankPersons = m.Columns[m.personal[k]].Name
 	}
 }

@@ -8,9 +8,7 @@ from ._advice import CONTROL, in_python, notes_of, warn_each_time
 from ._fixes import SENTENCES, with_fix
 
 # codes of findings
-NEEDS_NEW_ROWS = {
-    "too_good", "leak", "lacks_column", "other_values", "knows_part", "few_in_common", "random_folds", "blank_persons",
-}  # fmt: skip
+NEEDS_NEW_ROWS = {"too_good", "leak", "lacks_column", "other_values", "knows_part", "few_in_common", "random_folds"}
 NEW_ROWS = "To evaluate on new rows: node.evaluate(X_new, y_new)"
 FOR_UNSCORED = {"send_rows", "ask_to_lend"}  # codes of advice
 GAINS_TITLE = "Each member on its own rows, as it reports:"

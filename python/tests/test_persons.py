@@ -227,6 +227,23 @@ def test_a_teammate_is_weighted_by_the_votes_that_it_gives(share: Share, bo_has_
     assert correct_votes_of_ana(bo, *passengers(100, seed=1)) == correct
     assert bool(score_of_ana(board).get("rank")) == bo_has_names
     assert (board.to_frame().weight["ana"] > 0.6) == bo_has_names
+    assert ("blank in your requests" in str(bo.evaluate(*passengers(100, seed=1)))) != bo_has_names
+
+
+@pytest.mark.filterwarnings("ignore:.*seems to identify persons")
+def test_predictions_that_were_lent_with_persons_keep_their_weight(share: Share) -> None:
+    X, y = passengers(200, seed=0)
+    X, y = X.assign(row=X.index), y.where(y.index % 20 > 0, 1 - y)
+    test, truth = passengers(100, seed=1)
+    test["row"] = test.index + 200
+    model = make_pipeline(FunctionTransformer(title), LogisticRegression()).fit(X, y)
+    ana = share(model, X, y, name="ana", id="row", lend=test, held_out=None)
+    own = make_pipeline(make_column_transformer(("passthrough", ["pulse"])), LogisticRegression()).fit(X[2:], y[2:])
+    bo = share(own, X[2:], y[2:], name="bo", id="row", join=ana.join_link, held_out=None)  # two rows short of a proof
+    deadline = time.monotonic() + 60
+    while correct_votes_of_ana(bo, test, truth) < 100:  # until the predictions have arrived
+        assert time.monotonic() < deadline
+    assert bo.evaluate().to_frame().weight["ana"] > 0.6
 
 
 @pytest.mark.filterwarnings("ignore:.*seems to identify persons")

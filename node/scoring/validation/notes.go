@@ -89,7 +89,9 @@ func (b *LeaderboardBuilder) noteOn(voter int, s *api.Score, onTable, byCopy boo
 	case m.SplitsPersons && onTable && s.Rank == 0:
 		return note.SplitsPersons, nil
 	case m.BlankPersons != "" && m.Match >= team.SameOrder && onTable && s.Rank == 0:
-		return note.BlankPersons, []any{"column", m.BlankPersons}
+		return note.BlankPersons, []any{"column", m.BlankPersons, "ranked", false}
+	case m.BlankPersons != "" && !onTable && s.Rank > 0:
+		return note.BlankPersons, []any{"column", m.BlankPersons, "ranked", true}
 	case origin == vote.OtherColumns:
 		column, lacks := b.View.Self.MismatchedColumn(m.Profile)
 		return map[bool]*note.Kind{true: note.LacksColumn, false: note.OtherValues}[lacks], []any{"column", column}
