@@ -13,13 +13,14 @@ import (
 type Encoder struct {
 	columns    []Column
 	categories []map[string]int // per column, the code of each category; nil if not categorical
+	hasNumbers []bool           // per column, whether a category is a number
 	plain      []Span           // per column, the range in which a number is used as it is (fast path)
 	width      int              // length of an encoded row
 }
 
 // NewEncoder returns the encoder for rows with these columns.
 func NewEncoder(columns []Column) *Encoder {
-	e := &Encoder{columns: columns, categories: make([]map[string]int, len(columns))}
+	e := &Encoder{columns: columns, categories: make([]map[string]int, len(columns)), hasNumbers: make([]bool, len(columns))}
 	for i, c := range columns {
 		if e.plain = append(e.plain, c.PassThroughRange()); len(c.Values) == 0 {
 			continue
@@ -36,6 +37,9 @@ func NewEncoder(columns []Column) *Encoder {
 			}
 		}
 		e.categories[i] = choices
+		for name := range choices {
+			e.hasNumbers[i] = e.hasNumbers[i] || canonicalNumber(name) != ""
+		}
 	}
 	e.width = len(e.Sizes())
 	return e
@@ -168,21 +172,15 @@ func (e *Encoder) category(column int, v Value) (float64, bool) {
 	if k, ok := choices[table.Key(s)]; ok {
 		return float64(k), true
 	}
-	number := canonicalNumber(s)
-	if number == "" {
+	if e.hasNumbers[column] {
+		if number := canonicalNumber(s); number != "" {
+			if k, ok := choices[number]; ok {
+				return float64(k), true
+			}
+		}
 		return math.NaN(), true
 	}
-	if k, ok := choices[number]; ok {
-		return float64(k), true
-	}
-	if c := &e.columns[column]; len(c.Values) == MaxCategories || c.Hidden > 0 {
-		return math.NaN(), true // v may be a rare category that is not listed
-	}
-	// An unseen number is plausible only if some known category is a number too.
-	for name := range choices {
-		if canonicalNumber(name) != "" {
-			return math.NaN(), true
-		}
-	}
-	return 0, false
+	c := &e.columns[column]
+	mayBeUnlisted := len(c.Values) == MaxCategories || c.Hidden > 0
+	return math.NaN(), mayBeUnlisted || canonicalNumber(s) == ""
 }

@@ -109,7 +109,7 @@ func withoutCurrency(before string) string {
 	rest := ignored.Replace(before)
 	name := strings.Trim(rest, "-")
 	isSign := func(r rune) bool { return unicode.Is(unicode.Sc, r) }
-	if slices.Contains(currencies, name) || len(name) <= 3 && name == strings.ToUpper(name) && strings.ContainsFunc(before, isSign) && !strings.Contains(name, "(") {
+	if slices.Contains(currencies, name) || len(name) <= 3 && strings.ContainsFunc(before, isSign) && name == strings.ToUpper(name) && !strings.Contains(name, "(") {
 		return strings.Replace(rest, name, "", 1)
 	}
 	return rest

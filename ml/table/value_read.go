@@ -149,6 +149,9 @@ func tidy(s string) string {
 // Key returns the same key for all spellings of a text, such as "Yes", "YES " and "yes.", or 1 and 1.0. Single and doubled
 // letters keep their case: e and E, or Aa and AA, may be different classes.
 func Key(text string) string {
+	if !strings.ContainsFunc(text, func(r rune) bool { return (r < 'a' || r > 'z') && (r < '0' || r > '9') }) {
+		return text
+	}
 	text = tidy(strings.Join(strings.Fields(norm.NFKC.String(strings.ReplaceAll(text, "\u200b", ""))), " "))
 	if utf8.RuneCountInString(text) == 1 || len(text) == 2 && strings.EqualFold(text[:1], text[1:]) {
 		return text
