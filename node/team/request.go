@@ -20,6 +20,8 @@ import (
 // blockRows keeps a block in the CPU cache while its columns are read.
 const blockRows = 256
 
+const maxNumberBytes = 9
+
 // The flags of a request.
 const (
 	isOutOfFold = 1 << iota
@@ -40,7 +42,6 @@ type voteRequest struct {
 const busyReply = "\x00"
 
 func (q voteRequest) encode(withOriginals bool) []byte {
-	const maxNumberBytes = 9
 	columns := widthOf(q.rows)
 	b := make([]byte, 0, 24+maxNumberBytes*len(q.rows)*columns)
 	b = protowire.AppendVarint(b, uint64(len(q.rows)))
@@ -58,6 +59,14 @@ func (q voteRequest) encode(withOriginals bool) []byte {
 		}
 	}
 	return b
+}
+
+// fitsMessage reports whether a teammate can receive the encoded request for rows, and send its reply.
+func fitsMessage(rows []ml.Row, request []byte, classes int) bool {
+	const maxBytes = 16 << 20 // a session allows 24 MiB
+	const overhead = 16       // bytes of a prediction besides its probabilities
+	replyBytes := len(rows) * (overhead + maxNumberBytes*classes)
+	return len(rows)*widthOf(rows) <= maxValues && max(len(request), replyBytes) <= maxBytes
 }
 
 // decodeRequest parses the output of encode.

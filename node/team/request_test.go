@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"reflect"
+	"slices"
 	"testing"
 	"time"
 
@@ -34,6 +35,18 @@ func TestARequestKeepsTheOrderOfItsRowsAcrossBlocks(t *testing.T) {
 	}
 	if got, err := decodeRequest(sent.encode(false)); err != nil || !reflect.DeepEqual(got, sent) {
 		t.Errorf("got %+v, %v", got, err)
+	}
+}
+
+func TestARequestFitsAMessageOnlyIfItsValuesAndItsReplyDo(t *testing.T) {
+	for _, c := range []struct {
+		rows, columns, classes int
+		want                   bool
+	}{{5000, 800, 2, true}, {5000, 900, 2, false}, {5000, 1, 250, true}, {12_000, 1, 250, false}} {
+		rows := slices.Repeat([]ml.Row{make(ml.Row, c.columns)}, c.rows)
+		if got := fitsMessage(rows, voteRequest{rows: rows}.encode(false), c.classes); got != c.want {
+			t.Errorf("%+v: got %v", c, got)
+		}
 	}
 }
 

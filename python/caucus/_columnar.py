@@ -33,6 +33,11 @@ def encode(columns: Sequence[Sequence[Any]], meta: Any = None) -> bytes:
     return header.encode() + b"\n" + numbers.tobytes()
 
 
+def size_of(columns: Sequence[Sequence[Any]]) -> int:
+    """Return how many bytes the columns take in a message."""
+    return sum(8 * len(column) if isinstance(column, array.array) else len(json.dumps(column)) for column in columns)
+
+
 def decode(message: bytes) -> tuple[list[Sequence[Any]], Any]:
     """Return the columns of a message, with None for each missing value, and its meta.
 

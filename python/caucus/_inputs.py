@@ -9,7 +9,7 @@ from typing import Any
 
 from ._answers import as_list
 from ._cells import Columns, cells_of, names_of, plain, transpose
-from ._columnar import MAX_NUMBER, as_numbers
+from ._columnar import MAX_NUMBER, as_numbers, size_of
 from ._frames import is_frame, is_numeric, series_of
 from ._ids import ids_in_index
 from ._table import is_sparse, part_of, sliceable
@@ -54,11 +54,12 @@ class InputTable:
         size = self._batch_rows(bool(node.password), "timeout" in options, with_votes)
         if self._card.get("id_column") and self.count:  # equal parts: a short last one could hide another table's ids
             size = math.ceil(self.count / math.ceil(self.count / size))
+        max_bytes = 8 * (BATCH_VALUES if node.password else GUEST_BATCH_VALUES)
         for start in range(0, self.count, size):
             if with_votes:
                 yield ask_rows(node, list(map(self.named, self.rows(start, start + size))), options)
-            else:
-                batch = self._batch(slice(start, start + size))
+                continue
+            for batch in _parts(self._batch(slice(start, start + size)), max_bytes):
                 columns, reply = node._ask_columnar(batch, {"names": self._names, **options})
                 yield reply, columns
 
@@ -103,6 +104,16 @@ def ask_rows(node: Any, rows: list[Any], options: dict[str, Any]) -> Reply:
     reply = node.ask("/consensus", {"instances": rows, **options})
     none = [0.0] * len(reply["classes"])
     return reply, transpose([[row["prediction"], *(row["shares"] or none)] for row in reply["results"]])
+
+
+def _parts(batch: Columns, max_bytes: int) -> Iterator[Columns]:
+    """Yield a batch, or its halves if long texts make it too large for one request."""
+    half = len(batch[0]) // 2
+    if not half or size_of(batch) <= max_bytes:
+        yield batch
+        return
+    yield from _parts([column[:half] for column in batch], max_bytes)
+    yield from _parts([column[half:] for column in batch], max_bytes)
 
 
 def _columns_of(X: Any) -> list[Sequence[Any]]:

@@ -216,6 +216,20 @@ def test_a_model_from_an_older_library_is_shared() -> None:
     assert Model(model, X, y).card["row_wise"] is False
 
 
+def test_long_texts_reach_a_teammate_whatever_their_total_size(share: Share) -> None:
+    def model(rows):
+        return rows.text.str.startswith("good").astype(int).to_numpy()
+
+    def texts(rows, words):
+        return pd.DataFrame({"text": [("good " if i % 3 else "poor ") * words + str(i) for i in range(rows)]})
+
+    table = texts(60, 5)
+    ana = share(lambda rows: np.full(len(rows), 0), table, model(table), name="ana", held_out=False)
+    share(model, table, model(table), name="bo", join=ana.join_link, held_out=False)
+    for node, new in (ana, texts(5000, 1120)), (caucus.Node(ana.url), texts(300, 1000)):  # 28 MB, and 1.5 MB
+        assert len(caucus.Classifier(node, quorum=2).predict(new)) == len(new)
+
+
 @pytest.mark.parametrize(("rowwise", "timeout"), [(True, None), (True, 60), (False, None)])
 def test_only_a_row_wise_model_without_a_timeout_gets_large_calls(share: Share, rowwise, timeout) -> None:
     sizes = []
