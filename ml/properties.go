@@ -27,6 +27,9 @@ type Properties struct {
 	// RowWise says that a prediction does not depend on the other rows of the call, so the queue may merge requests. The model
 	// must be comparable, as a pointer is.
 	RowWise bool
+	// RowsPerCall, if set, says that it cuts a request into calls of so many rows anyway, so the queue may serve others in
+	// between.
+	RowsPerCall int
 
 	// MatchesByName says that it identifies features by their names, so their order needs no check.
 	MatchesByName bool

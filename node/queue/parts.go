@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -14,9 +15,9 @@ const (
 	partGrowth = 16                     // a part has at most so many times the rows of an earlier call
 )
 
-// predictInParts is predictWhole for a row-wise model.
+// predictInParts is predictWhole, in several turns if the model allows that.
 func (q *Queue) predictInParts(ctx context.Context, model ml.Model, rows []ml.Row) ([]ml.Prediction, error) {
-	if len(rows) <= partGrowth || q.partSize(len(rows)) == len(rows) {
+	if len(rows) <= partGrowth || q.partSize(model, len(rows)) == len(rows) {
 		return q.predictWhole(ctx, model, rows)
 	}
 	predictions := make([]ml.Prediction, 0, len(rows))
@@ -44,11 +45,14 @@ func (q *Queue) predictPart(ctx context.Context, model ml.Model, rows []ml.Row) 
 			return nil, ctx.Err()
 		}
 	}
-	return q.predictWhole(ctx, model, rows[:q.partSize(len(rows))])
+	return q.predictWhole(ctx, model, rows[:q.partSize(model, len(rows))])
 }
 
 // partSize returns how many of so many rows the next call may have.
-func (q *Queue) partSize(rows int) int {
+func (q *Queue) partSize(model ml.Model, rows int) int {
+	if p := ml.PropertiesOf(model); !p.RowWise {
+		return min(rows, cmp.Or(p.RowsPerCall, rows))
+	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	return min(rows, max(1, q.pace.partRows))

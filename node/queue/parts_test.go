@@ -1,6 +1,7 @@
 package queue_test
 
 import (
+	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -38,6 +39,23 @@ func TestSingleRowsAreServedDuringFiles(t *testing.T) {
 			}
 		}
 		files.Wait()
+	})
+}
+
+func TestASingleRowIsServedBetweenTheFixedCallsOfAFile(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := &server{perRow: 3 * time.Millisecond, rowsPerCall: 300}
+		q := queue.New(t.Context())
+		var file sync.WaitGroup
+		file.Go(func() { askFile(t, q, s) })
+		time.Sleep(100 * time.Millisecond)
+		if err := ask(t.Context(), q, s, 1500*time.Millisecond, 7); err != nil {
+			t.Error(err)
+		}
+		file.Wait()
+		if !slices.Equal(s.calls, []int{300, 1, 300, 300, 100}) {
+			t.Errorf("the calls have %v rows", s.calls)
+		}
 	})
 }
 

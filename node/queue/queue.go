@@ -121,10 +121,7 @@ func (q *Queue) Predict(ctx context.Context, model ml.Model, rows []ml.Row) ([]m
 	if q == nil || len(rows) == 0 || ml.PropertiesOf(model).Concurrency == 0 {
 		return model.Predict(ctx, rows)
 	}
-	if ml.PropertiesOf(model).RowWise {
-		return q.predictInParts(ctx, model, rows)
-	}
-	return q.predictWhole(ctx, model, rows)
+	return q.predictInParts(ctx, model, rows)
 }
 
 // predictWhole waits for one call with all the rows.

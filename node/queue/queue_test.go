@@ -21,6 +21,7 @@ import (
 type server struct {
 	perCall, perRow time.Duration
 	slots           int
+	rowsPerCall     int
 	isRowWise       bool
 	abstains        bool          // it rejects a call with abstentions instead of an error
 	slowShare       float64       // so many of its calls take 1.2 s longer
@@ -35,7 +36,7 @@ type server struct {
 func (*server) Card() ml.Card { return ml.Card{} }
 
 func (s *server) Properties() ml.Properties {
-	return ml.Properties{Concurrency: max(1, s.slots), RowWise: s.isRowWise}
+	return ml.Properties{Concurrency: max(1, s.slots), RowWise: s.isRowWise, RowsPerCall: s.rowsPerCall}
 }
 
 func (s *server) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {

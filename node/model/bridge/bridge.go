@@ -133,7 +133,7 @@ func (m *Model) call(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error
 // Properties implements ml.Declarer. Python runs one call at a time, since not every model is thread-safe. RowWise is
 // what the parent process has stated; it is no part of the ml.Card that peers get.
 func (m *Model) Properties() ml.Properties {
-	return ml.Properties{Concurrency: 1, RowWise: m.card.RowWise}
+	return ml.Properties{Concurrency: 1, RowWise: m.card.RowWise, RowsPerCall: m.rowsPerCall()}
 }
 
 // Named implements ml.Nameless.
