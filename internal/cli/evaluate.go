@@ -80,7 +80,7 @@ func (e *evaluateOptions) request(ctx context.Context, c *api.Client, card api.C
 			return reply, err
 		}
 	}
-	slow := time.AfterFunc(3*time.Second, func() { say("Evaluating. A model that has just started must finish its cross-validation first ...") })
+	slow := time.AfterFunc(3*time.Second, func() { say("Evaluating ...") })
 	defer slow.Stop()
 	if e.data.file != "" {
 		table.Method, table.For = e.options.Method, e.options.For

@@ -169,8 +169,7 @@ func labelledScore(m api.MemberWeight) string {
 	return fmt.Sprintf("at most %d of %d correct", bound.Correct, bound.Counted)
 }
 
-// showWeightChanges prints what new labelled rows have shown: each member's score, its new errors, and how its weight
-// moved.
+// showWeightChanges prints what new labelled rows have shown: each member's score, and how its weight moved.
 func showWeightChanges(before, after api.Weights, nodeURL string) {
 	if len(after.Members) < 2 {
 		show(after.NoteList()...)
@@ -183,30 +182,17 @@ func showWeightChanges(before, after api.Weights, nodeURL string) {
 	}
 	rows := [][]string{{"NAME", "LABELLED ROWS", "WEIGHT"}}
 	for _, m := range after.Members {
-		score := labelledScore(m)
 		weight := percent(m.Counts)
 		if i := slices.IndexFunc(before.Members, func(old api.MemberWeight) bool { return old.Node == m.Node }); i >= 0 {
-			old := before.Members[i]
-			if earlier := percent(old.Counts); earlier != weight {
+			if earlier := percent(before.Members[i].Counts); earlier != weight {
 				weight += ", was " + earlier
 			}
-			if more := errorCount(m) - errorCount(old); more > 0 && before.Labels > 0 && m.Error == 0 {
-				score += fmt.Sprintf(", %d more wrong", more)
-			}
 		}
-		rows = append(rows, []string{m.Name, score, weight})
+		rows = append(rows, []string{m.Name, labelledScore(m), weight})
 	}
 	fmt.Println()
 	printTable(os.Stdout, rows)
 	show(after.NoteList()...)
-}
-
-// errorCount returns the number of wrong classes among those that labelledScore shows.
-func errorCount(m api.MemberWeight) int {
-	if m.Counted == 0 && m.AtMost != nil && m.AtMost.Error == 0 {
-		return m.AtMost.Counted - m.AtMost.Correct
-	}
-	return m.Counted - m.Correct
 }
 
 func showWorth(w api.Worth) {
