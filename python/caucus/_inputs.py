@@ -56,12 +56,12 @@ class InputTable:
             size = math.ceil(self.count / math.ceil(self.count / size))
         max_bytes = 8 * (BATCH_VALUES if node.password else GUEST_BATCH_VALUES)
         for start in range(0, self.count, size):
-            if with_votes:
-                yield ask_rows(node, list(map(self.named, self.rows(start, start + size))), options)
-                continue
             for batch in _parts(self._batch(slice(start, start + size)), max_bytes):
-                columns, reply = node._ask_columnar(batch, {"names": self._names, **options})
-                yield reply, columns
+                if with_votes:
+                    yield ask_rows(node, list(map(self.named, _rows_of(batch))), options)
+                else:
+                    columns, reply = node._ask_columnar(batch, {"names": self._names, **options})
+                    yield reply, columns
 
     def _batch_rows(self, is_owner: bool, has_timeout: bool, with_votes: bool) -> int:
         """Return how many rows a request has. A user's timeout is meant for BATCH_ROWS."""
@@ -80,9 +80,9 @@ class InputTable:
         columns = [] if self._sparse is None else _columns_of(part_of(self._sparse, rows))
         return columns + [column[rows] for column in self._columns]
 
-    def rows(self, start: int = 0, stop: int | None = None) -> list[list[Any]]:
+    def rows(self) -> list[list[Any]]:
         """Return rows as lists of JSON values."""
-        return [list(map(plain, row)) for row in zip(*self._batch(slice(start, stop)))]
+        return _rows_of(self._batch(slice(None)))
 
     def named(self, row: list[Any]) -> Any:
         """Return a row as a request has it."""
@@ -104,6 +104,10 @@ def ask_rows(node: Any, rows: list[Any], options: dict[str, Any]) -> Reply:
     reply = node.ask("/consensus", {"instances": rows, **options})
     none = [0.0] * len(reply["classes"])
     return reply, transpose([[row["prediction"], *(row["shares"] or none)] for row in reply["results"]])
+
+
+def _rows_of(batch: Columns) -> list[list[Any]]:
+    return [list(map(plain, row)) for row in zip(*batch)]
 
 
 def _parts(batch: Columns, max_bytes: int) -> Iterator[Columns]:

@@ -227,7 +227,9 @@ def test_long_texts_reach_a_teammate_whatever_their_total_size(share: Share) -> 
     ana = share(lambda rows: np.full(len(rows), 0), table, model(table), name="ana", held_out=False)
     share(model, table, model(table), name="bo", join=ana.join_link, held_out=False)
     for node, new in (ana, texts(5000, 1120)), (caucus.Node(ana.url), texts(300, 1000)):  # 28 MB, and 1.5 MB
-        assert len(caucus.Classifier(node, quorum=2).predict(new)) == len(new)
+        team = caucus.Classifier(node, quorum=2)
+        assert len(team.predict(new)) == len(new)
+        assert team.votes(new).bo.tolist() == model(new).tolist()
 
 
 @pytest.mark.parametrize(("rowwise", "timeout"), [(True, None), (True, 60), (False, None)])
