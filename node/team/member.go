@@ -50,6 +50,7 @@ type Member struct {
 	hasUnfitLentModel bool     // Lent is nil because the copy has other columns or labels than the card
 
 	unblankedCopy *LentModel // the lent model in use, if only that gets a person column from this node
+	hasBlindNode  bool       // its node would vote without a person column that its lent predictions had, so only they vote
 
 	queue *queue.Queue // set only for this node
 }
@@ -164,7 +165,7 @@ func (m Member) VotingWith(c *LentModel) *Member {
 		return &m
 	case c != nil:
 		m.Model, m.LentInUse, m.LentAt = c.Model, c, c.Time
-	case !m.restarted:
+	case !m.restarted && !m.hasBlindNode:
 		m.Model = m.model
 	}
 	m.IsFast = ml.PropertiesOf(m.Model).Fast

@@ -77,8 +77,8 @@ func (r *remote) proof() []byte {
 	return hashes.proof(r.team.CurrentView().Self.ID, r.card.Identifying)
 }
 
-// checkPersons sets BlankPersons or unblankedCopy, if m's node blanks a feature that its model may rely on. own has the
-// hashes of this node's table.
+// checkPersons sets BlankPersons, unblankedCopy or hasBlindNode, if m's node blanks a feature that its model may rely on.
+// own has the hashes of this node's table.
 func (m *Member) checkPersons(own PersonHashes) {
 	_, isRemote := m.model.(peerModel)
 	k := slices.IndexFunc(m.personal, func(j int) bool { return !m.Columns[j].Ignored })
@@ -86,10 +86,11 @@ func (m *Member) checkPersons(own PersonHashes) {
 		return
 	}
 	switch {
-	case m.LentInUse.IsPredictions(): // they were made with the column, like its out-of-fold predictions
-	case m.LentInUse != nil:
+	case m.LentInUse != nil && !m.LentInUse.IsPredictions():
 		m.unblankedCopy = m.LentInUse
 	case m.StatesPersons: // its folds hold out whole persons, whose ids tell a model about as much as a blank
+	case m.LentInUse != nil:
+		m.hasBlindNode = true
 	default:
 		m.BlankPersons = m.Columns[m.personal[k]].Name
 	}

@@ -244,6 +244,11 @@ def test_predictions_that_were_lent_with_persons_keep_their_weight(share: Share)
     while correct_votes_of_ana(bo, test, truth) < 100:  # until the predictions have arrived
         assert time.monotonic() < deadline
     assert bo.evaluate().to_frame().weight["ana"] > 0.6
+    assert score_of_ana(bo.evaluate(test, truth))["correct"] == 100
+    assert bo.evaluate().to_frame().weight["ana"] > 0.6
+    others = passengers(100, seed=2)[0].assign(row=range(500, 600))
+    votes = bo.ask("/consensus", {"instances": others.to_dict("records"), "wait": "all"})["votes"]
+    assert {vote["name"]: vote["outcome"] for vote in votes} == {"bo": "ok", "ana": "not asked"}
 
 
 @pytest.mark.filterwarnings("ignore:.*seems to identify persons")
