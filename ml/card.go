@@ -108,7 +108,7 @@ func (c Column) Example() string {
 	case c.Text:
 		return "You won a prize, call now"
 	case c.Date != "":
-		return table.Date(c.Typical).Format(c.Date)
+		return c.formatDate(c.Typical)
 	case c.Form.Fractions:
 		return Percent(c.Typical).String()
 	}

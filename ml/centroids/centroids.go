@@ -81,6 +81,11 @@ func (s *Set) MeanRow(columns []ml.Column, group int) ml.Row {
 		days, _ := row[c.Column].Number()
 		row[c.Column] = ml.Number(c.Cycle.MoveTo(c.Means[group], days))
 	}
+	for j := range columns {
+		if days, ok := row[j].Number(); ok && columns[j].Date != "" {
+			row[j] = columns[j].DateValue(days)
+		}
+	}
 	return ml.WithPercentSigns(row, columns)
 }
 

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"caucus/ml"
 	"caucus/ml/centroids"
@@ -107,6 +108,26 @@ func TestMeanRowIsTheCentroidOfARowsCluster(t *testing.T) {
 	b, _ := json.Marshal(s)
 	if err := json.Unmarshal(b, &sent); err != nil || sent.ClusterOf(0) != -1 || s.ClusterOf(table.Len()) != -1 {
 		t.Errorf("a group is known that must not be: %s, %v", b, err)
+	}
+}
+
+// A notebook's model parses the text of a date itself, and fails on a number of days.
+func TestMeanRowSpellsDatesAsTheTableDoes(t *testing.T) {
+	for _, layout := range []string{time.DateOnly, "2006-01-02T15:04:05", "2 January 2006", "2006-01"} {
+		csv := "day,label\n"
+		for i := range 100 {
+			csv += fmt.Sprintf("%s,%d\n", time.Date(2023, 1, 1+7*i, 8, 30, 0, 0, time.UTC).Format(layout), i%2)
+		}
+		table := read(t, csv, dataset.Options{})
+		card := ml.Card{Columns: table.Columns}
+		s := centroids.FromDataset(table, 0, card)
+		for group := range s.Rows {
+			mean := s.MeanRow(s.ColumnsOf(card), group)[0]
+			days, _ := mean.Number()
+			if want := time.Unix(int64(math.Round(days*86_400)), 0).UTC().Format(layout); mean.Original() != want {
+				t.Errorf("day %v is written as %q, want %q", days, mean.Original(), want)
+			}
+		}
 	}
 }
 

@@ -243,7 +243,9 @@ func syntheticRows(mate Teammate, n int) []ml.Row {
 			if c.Min == math.Round(c.Min) && c.Max == math.Round(c.Max) && c.Typical == math.Round(c.Typical) {
 				x = math.Round(x)
 			}
-			rows[i][j] = ml.Number(x)
+			if rows[i][j] = ml.Number(x); c.Date != "" {
+				rows[i][j] = c.DateValue(x)
+			}
 		}
 	}
 	return rows

@@ -2,7 +2,6 @@ package upstream
 
 import (
 	"math"
-	"time"
 
 	"caucus/ml"
 	"caucus/ml/images"
@@ -27,7 +26,7 @@ func samples(columns []ml.Column) []ml.Row {
 		case c.Text:
 			small[i], large[i] = ml.Text(sampleTexts[0]), ml.Text(sampleTexts[1])
 		case c.Date != "":
-			small[i], large[i] = date(c.Min, c.Date), date(c.Max, c.Date)
+			small[i], large[i] = c.DateValue(c.Min), c.DateValue(c.Max)
 		case c.Min < c.Max:
 			small[i], large[i] = ml.Number(c.Min), ml.Number(c.Max)
 		default:
@@ -52,11 +51,6 @@ func searchSamples(columns []ml.Column) []ml.Row {
 
 // category returns a text as a file would give it, in which True is a Boolean.
 func category(text string) ml.Value { return ml.Text(text).WithOriginal(text) }
-
-// date returns days since 1970 as a file with this layout would give them.
-func date(days float64, layout string) ml.Value {
-	return ml.Number(days).WithOriginal(time.Unix(int64(days*86_400), 0).UTC().Format(layout))
-}
 
 // testRows returns rows, or others if the format g has other columns, with values that its schema allows.
 func (s *Server) testRows(g *candidate, rows []ml.Row) []ml.Row {

@@ -1,0 +1,53 @@
+"""A notebook parses dates itself, while its teammate's table has them as numbers."""
+
+import datetime
+import subprocess
+import time
+
+import numpy as np
+import pandas as pd
+import pytest
+from sklearn.linear_model import Ridge
+from sklearn.pipeline import make_pipeline
+from sklearn.preprocessing import FunctionTransformer
+
+from caucus._child import program
+
+FIRST_DAY = datetime.date(2021, 1, 1)
+
+
+def sales(seed):
+    random = np.random.default_rng(seed)
+    days = random.integers(0, 1000, 200)
+    table = pd.DataFrame({"day": [FIRST_DAY + datetime.timedelta(int(day)) for day in days]})
+    table["size"] = random.normal(size=200).round(2)
+    table["price"] = (days / 100 + table["size"] + random.normal(size=200)).round(2)
+    return table
+
+
+@pytest.mark.parametrize("kind", [str, datetime.date])
+def test_the_made_up_dates_of_a_teammate_are_readable(share, tmp_path, kind):
+    asked = []
+
+    def numbers(X):
+        asked.extend(X["day"])
+        return X.assign(day=[(datetime.date.fromisoformat(str(day)) - FIRST_DAY).days for day in X["day"]])
+
+    X = sales(1).astype({"day": str if kind is str else object})
+    y = X.pop("price")
+    notebook = share(make_pipeline(FunctionTransformer(numbers), Ridge()).fit(X, y), X, y, name="notebook")
+    sales(2).to_csv("sales.csv", index=False)
+    asked.clear()
+    state = f"--state-dir={tmp_path / 'ana'}"
+    serve = [program(), "serve", "sales.csv", notebook.join_link, "--label=price", "--model=linear", state]
+    with subprocess.Popen(serve, stdin=subprocess.DEVNULL) as ana:
+        try:
+            deadline = time.monotonic() + 60
+            while not asked:  # about Ana's centroids
+                assert time.monotonic() < deadline
+                time.sleep(0.1)
+            why = [program(), "consensus", "--why", "day=2021-02-03", "size=0", "--quorum=2", state]
+            assert "Mostly because day is 2021-02-03" in subprocess.check_output(why, text=True)
+        finally:
+            ana.terminate()
+    assert all(isinstance(day, kind) and datetime.date.fromisoformat(str(day)) for day in asked)
