@@ -93,7 +93,7 @@ func TestInputValuesAreParsedLikeTrainingData(t *testing.T) {
 	} {
 		table := open(t, test.file)
 		m := fitted(t, table, "randforest")
-		for _, value := range strings.Fields(test.values) {
+		for value := range strings.FieldsSeq(test.values) {
 			row := table.Row(0)
 			row[m.Card().Find(test.column)] = ml.Parse(value)
 			if a := ask(t, m, row)[0]; a.Abstain != "" || table.Labels[a.Label] != test.want {

@@ -86,7 +86,7 @@ func TestImportsGoInOneDirection(t *testing.T) {
 
 func TestAskingAndCountingImportNoNotes(t *testing.T) {
 	t.Parallel()
-	for _, imported := range strings.Fields(goList(t, "-f", `{{join .Imports " "}}`, "./node/consensus")) {
+	for imported := range strings.FieldsSeq(goList(t, "-f", `{{join .Imports " "}}`, "./node/consensus")) {
 		isWording := strings.HasPrefix(imported, "caucus/node/consensus/")
 		if isWording || slices.Contains([]string{"caucus/node/note", "caucus/internal/advice", "caucus/internal/phrase"}, imported) {
 			t.Errorf("node/consensus imports %s: record a fact there, and word it in node/consensus/wording", imported)

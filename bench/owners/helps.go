@@ -81,7 +81,7 @@ func (p public) read(rdatasets string, seed uint64) teams.Rows {
 	rows := teams.Read(filepath.Join(rdatasets, "csv", p.path+".csv"), p.target)
 	rows.Names[len(rows.Names)-1] = "answer"
 	rows.Cells = slices.DeleteFunc(rows.Cells, func(row []string) bool { return row[len(row)-1] == "" })
-	for _, name := range strings.Fields("rownames " + p.dropped) {
+	for name := range strings.FieldsSeq("rownames " + p.dropped) {
 		rows = rows.Without(name)
 	}
 	return rows.Pick(rand.New(rand.NewPCG(seed, 2)).Perm(len(rows.Cells)))

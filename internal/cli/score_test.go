@@ -208,7 +208,7 @@ func TestWorkbook(t *testing.T) {
 	book := must(excelize.OpenFile("out.xlsx"))
 	defer book.Close()
 	var got []string
-	for _, cell := range strings.Fields("A1 A2 A3 B2 C2 D2 E2 F2 F3 H2 I2 J2") {
+	for cell := range strings.FieldsSeq("A1 A2 A3 B2 C2 D2 E2 F2 F3 H2 I2 J2") {
 		value, _ := book.GetCellValue("Sheet1", cell)
 		if kind, _ := book.GetCellType("Sheet1", cell); kind == excelize.CellTypeInlineString {
 			value = "'" + value

@@ -10,8 +10,8 @@ import (
 // findSeparator returns the separator that occurs equally often in the most lines. The result ' ' stands for any run of spaces
 // and tabs. inQuotes reports that each whole line is quoted, as if it were one cell.
 func findSeparator(start string) (separator rune, inQuotes bool) {
-	if i := strings.LastIndexByte(start, '\n'); i > 0 {
-		start = start[:i] // the last line may be cut
+	if whole, _, _ := strings.CutLast(start, "\n"); whole != "" {
+		start = whole // the last line may be cut
 	}
 	lines, all := splitLines(withoutQuoted(start)), splitLines(start)
 	separator, consistent := bestSeparator(lines)

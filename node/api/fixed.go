@@ -24,9 +24,9 @@ const maxFixedWeight = 1e9
 func ParseFixedWeights(pairs []string) (FixedWeights, error) {
 	w := FixedWeights{}
 	for _, pair := range pairs {
-		i := strings.LastIndexByte(pair, '=')
-		name := strings.TrimSpace(pair[:max(i, 0)])
-		weight, err := strconv.ParseFloat(strings.TrimSpace(pair[i+1:]), 64)
+		name, number, _ := strings.CutLast(pair, "=")
+		name = strings.TrimSpace(name)
+		weight, err := strconv.ParseFloat(strings.TrimSpace(number), 64)
 		if name == "" || err != nil {
 			return nil, fmt.Errorf("%.40q is not NAME=NUMBER: write the weights as knn=2,svm=0.5", pair)
 		}

@@ -24,17 +24,17 @@ const balanced = "balanced"
 
 // Add reads "balanced", or a pair such as "fraud=0.2".
 func (t *Threshold) Add(text string) error {
-	i := strings.LastIndexByte(text, '=')
-	probability, err := strconv.ParseFloat(strings.TrimSpace(text[i+1:]), 64)
+	class, number, _ := strings.CutLast(text, "=")
+	probability, err := strconv.ParseFloat(strings.TrimSpace(number), 64)
 	switch {
 	case text == balanced:
 		t.IsBalanced = true
-	case i < 1 || err != nil:
+	case class == "" || err != nil:
 		return errors.New("use balanced, or CLASS=PROBABILITY, such as fraud=0.2")
 	case t.Classes == nil:
-		t.Classes = map[string]float64{text[:i]: probability}
+		t.Classes = map[string]float64{class: probability}
 	default:
-		t.Classes[text[:i]] = probability
+		t.Classes[class] = probability
 	}
 	if t.IsBalanced && t.Classes != nil {
 		return errors.New("balanced sets the thresholds of all classes: name no class with it")

@@ -42,7 +42,7 @@ func examples(isFull bool) (values []any) {
 	}
 	values = append(values, "members", []string{"bo", "cy"}, "features", []string{"age", "sex"}, "error", 3.2, "own", 7,
 		"typo", "agee", "labelled", 12, "without", "cy", "cause", "Their id is not among the lent ids")
-	for _, name := range strings.Fields("number answers swapped bound frozen silenced measured taught anyone shared " +
+	for name := range strings.FieldsSeq("number answers swapped bound frozen silenced measured taught anyone shared " +
 		"centroids stand_in persons scored some key pending ids packed empty members_only sent") {
 		values = append(values, name, true)
 	}

@@ -131,7 +131,7 @@ func ofReply(answers string) map[string]rule {
 		{"UntrimmedWeight", never},                              // only the owner gets it
 		{"Notes Summary Reason Doubt Why Abstain Text", common}, // sentences
 	} {
-		for _, field := range strings.Fields(kind.names) {
+		for field := range strings.FieldsSeq(kind.names) {
 			fields[field] = kind.rule
 		}
 	}

@@ -84,7 +84,7 @@ def program() -> str:
 def _check_version(path: str) -> None:
     no_window = getattr(subprocess, "CREATE_NO_WINDOW", 0)
     done = subprocess.run([path, "version"], stdin=subprocess.DEVNULL, capture_output=True, creationflags=no_window)
-    words = done.stdout.decode(errors="replace").split()  # caucus 0.12.0 go1.26.0 linux/amd64
+    words = done.stdout.decode(errors="replace").split()  # caucus 0.12.0 go1.27.0 linux/amd64
     check_binary(path, words[1] if len(words) > 1 else "")
 
 

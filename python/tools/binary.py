@@ -19,7 +19,7 @@ def has_go() -> bool:
         found = re.match(r"go1\.(\d+)", run("go", "env", "GOVERSION"))
     except (OSError, subprocess.CalledProcessError):
         return False
-    return found is not None and int(found[1]) >= 26
+    return found is not None and int(found[1]) >= 27
 
 
 def number() -> str:

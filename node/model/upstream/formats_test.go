@@ -36,7 +36,7 @@ func post(path, where, answer string) http.HandlerFunc {
 			http.NotFound(w, r)
 			return
 		}
-		for _, key := range strings.Split(where, ".") {
+		for key := range strings.SplitSeq(where, ".") {
 			switch v := body.(type) {
 			case map[string]any:
 				body = v[key]

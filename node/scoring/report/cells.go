@@ -3,10 +3,9 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
-
-	"gonum.org/v1/gonum/floats/scalar"
 
 	"caucus/ml"
 	"caucus/ml/metric"
@@ -178,9 +177,10 @@ func formatScore(s, joint api.Score) map[string]string {
 // formatInterval formats the interval of a score that is shown with so many decimals. Its ends have one fewer,
 // unless it would then lack the score, or have no width.
 func formatInterval(score, low, high float64, decimals int) string {
-	score = scalar.RoundEven(score, decimals)
-	from := scalar.RoundEven(low, decimals-1)
-	to := scalar.RoundEven(high, decimals-1)
+	round := func(x float64, n int) float64 { return math.RoundToEven(x*math.Pow10(n)) / math.Pow10(n) }
+	score = round(score, decimals)
+	from := round(low, decimals-1)
+	to := round(high, decimals-1)
 	if from <= score && score <= to && from < to {
 		decimals--
 	}
