@@ -134,7 +134,7 @@ func TestPythonBridgeConforms(t *testing.T) {
 		}
 		w.Write(must(columnar.Encode(len(rows), columns, nil)))
 	})
-	checkExternal(t, python, ml.Properties{Concurrency: 1}, func(url string) ml.Model {
+	checkExternal(t, python, ml.Properties{Concurrency: 1, RowsPerCall: 1000}, func(url string) ml.Model {
 		return bridge.Open(t.Context(), nil, url)
 	})
 }

@@ -26,7 +26,7 @@ def sales(seed):
 
 
 @pytest.mark.parametrize("kind", [str, datetime.date])
-def test_the_made_up_dates_of_a_teammate_are_readable(share, tmp_path, kind):
+def test_the_made_up_dates_of_a_teammate_are_readable(share, kind):
     asked = []
 
     def numbers(X):
@@ -38,15 +38,14 @@ def test_the_made_up_dates_of_a_teammate_are_readable(share, tmp_path, kind):
     notebook = share(make_pipeline(FunctionTransformer(numbers), Ridge()).fit(X, y), X, y, name="notebook")
     sales(2).to_csv("sales.csv", index=False)
     asked.clear()
-    state = f"--state-dir={tmp_path / 'ana'}"
-    serve = [program(), "serve", "sales.csv", notebook.join_link, "--label=price", "--model=linear", state]
+    serve = [program(), "serve", "sales.csv", notebook.join_link, "--label=price", "--model=linear", "--name=ana"]
     with subprocess.Popen(serve, stdin=subprocess.DEVNULL) as ana:
         try:
             deadline = time.monotonic() + 60
             while not asked:  # about Ana's centroids
-                assert time.monotonic() < deadline
+                assert ana.poll() is None and time.monotonic() < deadline
                 time.sleep(0.1)
-            why = [program(), "consensus", "--why", "day=2021-02-03", "size=0", "--quorum=2", state]
+            why = [program(), "consensus", "--why", "day=2021-02-03", "size=0", "--quorum=2", "--node=ana"]
             assert "Mostly because day is 2021-02-03" in subprocess.check_output(why, text=True)
         finally:
             ana.terminate()
