@@ -1,8 +1,8 @@
 # Everything here also works without make: each target is a line or two.
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64 windows/arm64
 STACK ?= current
+PYTHON_VERSION = $(shell cat .python-version)
 MARKS_current = not pretrained
-MARKS_oldest = not current and not pretrained
 MARKS_pretrained = pretrained
 # These run the checkout's Python package, with the binary in CAUCUS_BIN or else a new build.
 BINARY = $(if $(CAUCUS_BIN),,build)
@@ -37,9 +37,9 @@ test: ## run the quick tests, which need only Go
 	@echo "make test-all also runs the slow tests, and those that need a browser, Python or root."
 
 test-all: build test-python ## run all tests; needs Linux, root, Chromium, Python and more: see CONTRIBUTING.md
-	CAUCUS_TEST_BIN="$(CURDIR)/bin" go test -tags full -count=1 -timeout 30m ./...
+	CAUCUS_TEST_BIN="$(CURDIR)/bin" python/tools/stack current go test -tags full -count=1 -timeout 30m ./...
 
-test-python: ## install the Python package and test it; needs uv: make test-python [STACK=oldest] [ONLY=lending] [CAUCUS_UNPINNED=1]
+test-python: ## install the Python package and test it; needs uv: make test-python [ONLY=lending] [CAUCUS_UNPINNED=1]
 	python/tools/stack $(STACK) uv pip install --quiet --reinstall-package caucus .
 	OMP_NUM_THREADS=1 python/tools/stack $(STACK) pytest -p no:cacheprovider --durations=5 -m "$(MARKS_$(STACK))" -k "$(ONLY)"
 
@@ -48,10 +48,10 @@ pretrained: ## run the manual's pretrained networks with real weights; downloads
 
 python-lock: ## pin the newest versions for make test-python, pretrained and engines
 	for f in python/requirements/*.in; do \
-		uv pip compile --quiet --upgrade --universal --python-version 3.13 --no-header --no-annotate $$f -o $${f%.in}.txt || exit; \
+		uv pip compile --quiet --upgrade --universal --python-version $(PYTHON_VERSION) --no-header --no-annotate $$f -o $${f%.in}.txt || exit; \
 	done
 
-engines: $(BINARY) ## run the guide's snippets on Dask, Spark and MLflow; needs uv, and Java 17 for Spark: make engines [WITHOUT_SPARK=1]
+engines: $(BINARY) ## run the guide's snippets on Dask, Spark and MLflow; needs uv, and Java 25 for Spark: make engines [WITHOUT_SPARK=1]
 	$(CHECKOUT) python/tools/stack $(if $(WITHOUT_SPARK),engines,spark) \
 		pytest -p no:cacheprovider --durations=3 tests/engines $(if $(WITHOUT_SPARK),-k "not spark")
 

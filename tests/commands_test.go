@@ -85,8 +85,8 @@ caucus() {
 curl() { command curl --fail --silent --show-error "$@"; }
 answers() { printf '%s\n' localhost:500{1,2,3} 6.3 2.5 4.9 1.5; }
 flask() {
-	"$PYTHON" -c "import flask" || { echo "this test needs Flask: apt-get install python3-flask"; return 1; }
-	"$PYTHON" -m flask "$@" >/dev/null 2>&1 &
+	python3 -c "import flask" || { echo "this test needs Flask: pip install flask"; return 1; }
+	python3 -m flask "$@" >/dev/null 2>&1 &
 	curl --retry 60 --retry-delay 1 --retry-connrefused "localhost:${!#}/predict?feature0=5&feature1=3&feature2=1&feature3=1"
 }
 go() { shift 2; caucus "$@"; } # go run ./cmd/caucus: the program is built already
@@ -171,7 +171,6 @@ func TestCommandsInTheManual(t *testing.T) {
 		needFreePorts(t, "5001", "5002", "5003")
 	}
 	t.Setenv("PATH", programs+string(os.PathListSeparator)+os.Getenv("PATH"))
-	t.Setenv("PYTHON", pythonWithScikitLearn(t))
 	for document, text := range manual() {
 		commands, tableLines := commandsIn(text)
 		if commands == "" {

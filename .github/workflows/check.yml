@@ -18,7 +18,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true
       - run: .ci/run vet
 
@@ -28,7 +28,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [lint, quick, go, python, python-oldest, interop, engines, compose]
+        stage: [lint, quick, go, python, interop, engines, compose]
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
@@ -45,7 +45,7 @@ jobs:
       - run: >-
           docker run --rm --init --privileged --volume /var/lib/docker --volume "$PWD:/checkout:ro"
           --volume "$HOME/releases:/root/.cache/caucus-ci/releases"
-          golang:1.26-bookworm sh -c 'cp -r /checkout /src && /src/.ci/run ${{ matrix.stage }}'
+          golang:1.27-bookworm sh -c 'cp -r /checkout /src && /src/.ci/run ${{ matrix.stage }}'
 
   others:
     needs: vet
@@ -65,7 +65,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true
       - run: go build ./...
       - run: go test ./...

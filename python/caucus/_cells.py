@@ -19,7 +19,6 @@ from ._answers import as_list
 from ._frames import column_names, is_frame, library_of
 
 DAY_FIRST = re.compile(r"^(\d\d?)\. ?(0?[1-9]|1[0-2])\. ?(\d{4})")  # pandas would take 11.05.2023 for November
-UTC_OFFSET = re.compile(r"(:\d\d(?:\.\d+)?[+-]\d\d)(\d\d)$")  # Python 3.10 needs a colon in it
 MISSING = {  # as table.IsMissing in ml/table
     "", "?", "na", "n/a", "nan", "-nan", "null", "\\n", "<na>", "#n/a", "#na", "#n/a n/a", "#value!", "#ref!",
     "#div/0!", "#name?", "#num!", "#null!", "#calc!", "#spill!", "#field!", "#error!", "#nv", "#wert!",
@@ -236,9 +235,9 @@ class Column:
             if kind is datetime.timedelta and "pandas" in sys.modules:
                 return sys.modules["pandas"].Timedelta(text).to_pytimedelta()
             if kind is datetime.date:
-                return _parse_datetime(iso).date()
+                return datetime.datetime.fromisoformat(iso).date()
             if kind is datetime.datetime:
-                return _in_time_zone(_parse_datetime(iso), example.tzinfo)
+                return _in_time_zone(datetime.datetime.fromisoformat(iso), example.tzinfo)
             return kind.fromisoformat(iso) if kind is datetime.time else text
         except ValueError:
             raise ValueError(f"{self.card['name']} must be a {kind.__name__}, not '{text:.40}'") from None
@@ -270,10 +269,6 @@ def _exact(value: Any) -> int | float:
     if abs(number) >= 2**53 and str(value).lstrip("-").isdigit():
         return int(value)
     return number
-
-
-def _parse_datetime(text: str) -> datetime.datetime:
-    return datetime.datetime.fromisoformat(UTC_OFFSET.sub(r"\1:\2", text.replace("Z", "+00:00")))
 
 
 def _in_time_zone(time: datetime.datetime, zone: Any) -> Any:

@@ -16,7 +16,7 @@ EFFECT = "The model gets no rank and almost no weight until it is scored on new 
 USE_PIPELINE = (
     "If it is a target encoding, fit it inside a Pipeline, and share that: "
     'make_pipeline(make_column_transformer((TargetEncoder({}), ["the key"]), remainder="passthrough"), model). '
-    "TargetEncoder needs scikit-learn 1.3; docs/guides/competition.md shows another way. Or drop the feature."
+    "Or drop the feature."
 )
 USE_PREPARE = " If the feature is legitimate, compute it in prepare=, where Caucus can verify it."
 

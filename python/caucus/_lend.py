@@ -1,17 +1,18 @@
 """Makes a file of a model, which teammates run without Python while this notebook is closed."""
 
+import importlib
 import json
 from typing import Any
 
 from ._lightgbm import booster_of, booster_to_onnx, register_converters, why_not_convertible
-from ._onnx import import_skl2onnx, parts_of, to_onnx
+from ._onnx import parts_of, to_onnx
 
 # In these, scikit-learn keeps rows that a model was fitted on: neighbours, support vectors and the like.
 ROWS = {"_fit_X", "X_fit_", "X_train_", "X_", "support_vectors_", "component_indices_"}
 
 CHOOSE = "Choose another model, such as a forest with max_depth=10, or lend its predictions: lend=test"
 
-TESTED_SKLEARN = "scikit-learn<1.11"  # the releases with which import_skl2onnx is known to work
+TESTED_SKLEARN = "scikit-learn<1.11"  # the releases with which skl2onnx 1.21 is known to work
 
 
 class NotLentError(Exception):
@@ -35,7 +36,7 @@ def make_copy(model: Any, example: Any, missing: list[Any]) -> bytes:
         raise NotLentError(f"{reason}, or lend predictions: lend=test")
     converter = "onnxmltools" if boosters else "skl2onnx"  # the first installs the second
     try:
-        skl2onnx = import_skl2onnx()
+        skl2onnx = importlib.import_module("skl2onnx")
         if boosters:
             register_converters(skl2onnx)
     except Exception as e:  # mismatched versions also raise AttributeError, TypeError and others

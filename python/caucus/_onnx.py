@@ -9,31 +9,15 @@ from typing import Any
 from ._cells import names_of, plain, rows_of
 from ._lightgbm import booster_of
 
-# skl2onnx 1.20 imports these classes, only to list them as convertible. scikit-learn 1.10 has removed them.
-REMOVED_CLASSES = ("PassiveAggressiveClassifier", "PassiveAggressiveRegressor")
-
 MISSING_GOES_LEFT = "nodes_missing_value_tracks_true"  # an attribute of ONNX's tree ensembles
 MISSING_STRING = ""  # what a node feeds to a string input whose value is missing
-
-
-def import_skl2onnx() -> Any:
-    """Return skl2onnx. While it is imported, placeholders stand in for the classes that scikit-learn lacks."""
-    linear_model = importlib.import_module("sklearn.linear_model")
-    removed = [name for name in REMOVED_CLASSES if not hasattr(linear_model, name)]
-    for name in removed:
-        setattr(linear_model, name, type(name, (), {}))
-    try:
-        return importlib.import_module("skl2onnx")
-    finally:
-        for name in removed:
-            delattr(linear_model, name)
 
 
 def to_onnx(model: Any, example: Any) -> Any:
     """Return a fitted model as an ONNX ModelProto. example is a table with one row, as the model takes it."""
     from ._unscale import fold_scalers  # it needs numpy, which this package does not require
 
-    skl2onnx = import_skl2onnx()
+    skl2onnx = importlib.import_module("skl2onnx")
     model = copy.deepcopy(model)  # the converters change it
     parts = list(parts_of(model))
     for part in parts:
@@ -99,8 +83,6 @@ def _convert_trees(scope: Any, operator: Any, container: Any) -> None:
     nodes = _convert(scope, operator, container)
     model = operator.raw_operator
     trees = [estimator.tree_ for estimator in getattr(model, "estimators_", [model])]
-    if not hasattr(trees[0], "missing_go_to_left"):  # before scikit-learn 1.3
-        return
     goes_left = [tree.missing_go_to_left.astype(bool) & (tree.children_left >= 0) for tree in trees]
     for ensemble in _attributes(nodes, "TreeEnsemble"):
         ids = zip(ensemble["nodes_treeids"].ints, ensemble["nodes_nodeids"].ints)

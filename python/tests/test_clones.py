@@ -19,8 +19,6 @@ import caucus
 from caucus._folds import probe
 from caucus._held_out import _in_place_of_early_stopping
 
-pytestmark = pytest.mark.current
-
 Share = Callable[..., caucus.Node]
 RANDOM = numpy.random.default_rng(1)
 X = pandas.DataFrame(RANDOM.normal(size=(200, 2)).round(3), columns=["a", "b"])

@@ -13,9 +13,7 @@ from sklearn.model_selection import cross_val_predict
 
 import caucus
 
-each_library = pytest.mark.parametrize(
-    "library", ["pandas", *(pytest.param(name, marks=pytest.mark.current) for name in ("polars", "pyarrow"))]
-)
+each_library = pytest.mark.parametrize("library", ["pandas", "polars", "pyarrow"])
 
 
 @each_library
@@ -114,7 +112,6 @@ with caucus.share(model, train, model(prepare(train)).alias("price"), prepare=pr
 """
 
 
-@pytest.mark.current
 @pytest.mark.usefixtures("share")
 def test_polars_with_prepare_needs_neither_pandas_nor_pyarrow(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("PYTHONPATH", f"{caucus.__path__[0]}/..")

@@ -123,13 +123,8 @@ def routes(node: caucus.Node, rows: pd.DataFrame, library: str, formats: list[st
         yield extension, saved_predictions(write_file(reordered, library, extension)), None
 
 
-@pytest.mark.parametrize("library, formats", [
-    pytest.param("pandas", FORMATS[:2], id="pandas-text"),
-    pytest.param("pandas", FORMATS[2:], id="pandas-binary", marks=pytest.mark.current),
-    pytest.param("polars", FORMATS, id="polars", marks=pytest.mark.current),
-    pytest.param("pyarrow", FORMATS, id="pyarrow", marks=pytest.mark.current),
-])
-def test_each_cell_reaches_the_model_unchanged(share: Any, library: str, formats: list[str]) -> None:
+@pytest.mark.parametrize("library", ["pandas", "polars", "pyarrow"])
+def test_each_cell_reaches_the_model_unchanged(share: Any, library: str) -> None:
     received = []
 
     def model(table: Any) -> np.ndarray:
@@ -140,7 +135,7 @@ def test_each_cell_reaches_the_model_unchanged(share: Any, library: str, formats
     node = share(model, convert(train, library), model(convert(train, library)))
     expected, failures = model(convert(rows, library)), []
     received.clear()
-    for route, predictions, _ in routes(node, rows, library, formats):
+    for route, predictions, _ in routes(node, rows, library, FORMATS):
         if not np.allclose(np.array(predictions, float), expected, rtol=1e-12, atol=0):
             failures.append(f"{route}: the predictions differ")
             for name, cells in cells_as_text(convert(rows, library)).items():
@@ -218,13 +213,13 @@ MODELS = {
 def cases() -> Iterator[Any]:
     """Yield each model with each data frame library. The tasks take turns, so that each model has all three."""
     for task in TASKS:
-        yield pytest.param(fit_sklearn, "pandas", NUMERIC, task, FORMATS[:2], id=f"any-stack-{task}")
+        yield pytest.param(fit_sklearn, "pandas", NUMERIC, task, FORMATS[:2], id=f"sklearn-text-files-{task}")
     for first, (fit, direct) in enumerate(MODELS.items(), SEED):
         inputs = [*direct.items(), *((library, None) for library in LIBRARIES[1:])]
         for turn, (library, columns) in enumerate(inputs, first):
             task = TASKS[(turn + 1) % len(TASKS)]
             name = f"{fit.__name__.removeprefix('fit_')}-{library}-{'direct' if columns else 'prepare'}-{task}"
-            yield pytest.param(fit, library, columns, task, FORMATS, id=name, marks=pytest.mark.current)
+            yield pytest.param(fit, library, columns, task, FORMATS, id=name)
 
 
 def make_target(train: pd.DataFrame, task: str, random: np.random.Generator) -> np.ndarray:
@@ -254,7 +249,6 @@ def test_each_route_gives_the_output_of_the_model(
             np.testing.assert_allclose(probabilities, expected, rtol=1e-6, err_msg=route)
 
 
-@pytest.mark.current
 def test_each_route_keeps_a_tuned_threshold(share: Any) -> None:
     from sklearn.model_selection import TunedThresholdClassifierCV
 

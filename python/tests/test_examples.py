@@ -29,8 +29,6 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 EXAMPLES = ROOT / "examples"
 PORT = re.compile(r"\b[56]00[1-3]\b")
 TIMEOUT = 300  # seconds; enough for a busy machine
-pytestmark = pytest.mark.current
-
 
 def commands_of(readme: str) -> Iterator[str]:
     """Yield the lines of the sh blocks, and those after a $ in the console blocks."""

@@ -26,7 +26,7 @@ from caucus._child import program
 
 Share = Callable[..., caucus.Node]
 MARKER = "Quillfeather"
-LENT = ["answers", pytest.param("model", marks=pytest.mark.current)]
+LENT = ["answers", "model"]
 
 
 def patients() -> pandas.DataFrame:

@@ -6,7 +6,6 @@ import sys
 import pytest
 
 
-@pytest.mark.current
 @pytest.mark.usefixtures("share")
 @pytest.mark.parametrize("first", ["", "import caucus"], ids=["patched first", "imported first"])
 def test_out_of_fold_predictions_arrive_although_they_overfill_the_pipe(first: str) -> None:

@@ -11,7 +11,7 @@ import sys
 import pytest
 
 ROOT = pathlib.Path(__file__).parents[2]
-pytestmark = [pytest.mark.current, pytest.mark.usefixtures("share")]  # share: for its directory and environment
+pytestmark = pytest.mark.usefixtures("share")  # for its directory and environment
 
 VOTE = """
 import pathlib, subprocess, caucus

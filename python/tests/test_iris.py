@@ -12,7 +12,6 @@ from sklearn.tree import DecisionTreeClassifier
 from caucus._child import program
 
 
-@pytest.mark.current  # for pyarrow
 @pytest.mark.parametrize("classes", [[0, 1, 2], ["Iris-setosa", "Iris-versicolor", "Iris-virginica"]])
 def test_files_have_the_names_of_y(share: Any, tmp_path: pathlib.Path, classes: list[Any]) -> None:
     X, codes = load_iris(return_X_y=True, as_frame=True)

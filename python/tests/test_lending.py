@@ -96,7 +96,6 @@ def test_complete_rows(share: Share, model: Any) -> None:
     check_copy(share, model, COMPLETE[NUMERIC], TEST[NUMERIC].dropna())
 
 
-@pytest.mark.current
 @pytest.mark.parametrize(
     "model",
     [
@@ -136,7 +135,7 @@ def test_histogram_boosting_with_missing_values(share: Share, kind: Any) -> None
         pytest.param(make_pipeline(SimpleImputer(strategy="most_frequent"), OneHotEncoder()), id="most-frequent"),
         pytest.param(make_pipeline(SimpleImputer(strategy="constant"), OneHotEncoder()), id="constant"),
         pytest.param(OrdinalEncoder(encoded_missing_value=-1), id="ordinal"),
-        pytest.param(OrdinalEncoder(), id="ordinal-nan", marks=pytest.mark.current),
+        pytest.param(OrdinalEncoder(), id="ordinal-nan"),
     ],
 )
 def test_pipelines_with_missing_strings(share: Share, encoder: Any) -> None:
@@ -166,7 +165,6 @@ def test_scaled_values_that_lie_on_a_threshold(share: Share, scaler: Any, model:
     check_copy(share, make_pipeline(scaler, model), train, test)
 
 
-@pytest.mark.current
 @pytest.mark.parametrize("library", ["polars", "pyarrow"])
 def test_other_data_frames(share: Share, library: str) -> None:
     import polars
@@ -179,7 +177,6 @@ def test_other_data_frames(share: Share, library: str) -> None:
     numpy.testing.assert_allclose([vote["prediction"] for vote in votes], model.predict(convert(TEST)), atol=1e-4)
 
 
-@pytest.mark.current
 @pytest.mark.parametrize("kind", ["XGBClassifier", "XGBRegressor"])
 def test_xgboost(share: Share, kind: str) -> None:
     import xgboost
@@ -187,7 +184,6 @@ def test_xgboost(share: Share, kind: str) -> None:
     check_copy(share, getattr(xgboost, kind)(n_estimators=5), TRAIN[NUMERIC], TEST[NUMERIC])
 
 
-@pytest.mark.current
 def test_booster_after_early_stopping(share: Share) -> None:
     import xgboost
 
@@ -246,7 +242,6 @@ def test_the_names_of_a_training_split_are_not_lent(share: Share) -> None:
         share(fit_one_hot(PASSENGERS[150:], CLASSES[150:]), PASSENGERS, CLASSES, lend=True)
 
 
-@pytest.mark.current
 def test_names_that_xgboost_takes_as_categories_are_not_lent(share: Share) -> None:
     X = PASSENGERS.astype({"name": "category"})
     model = pytest.importorskip("xgboost").XGBClassifier(n_estimators=2, enable_categorical=True).fit(X, CLASSES)
@@ -274,7 +269,6 @@ def test_a_hard_vote_has_no_probabilities(share: Share) -> None:
     assert not any("probabilities" in vote for vote in votes)
 
 
-@pytest.mark.current
 def test_a_copy_with_other_probabilities_is_not_lent(share: Share) -> None:
     X, y = COMPLETE[NUMERIC], NUMBERS > 0
     with pytest.warns(UserWarning, match="not lent: .*predicts differently"):
@@ -308,7 +302,6 @@ assert dir(sklearn.linear_model) == before, "a placeholder was left behind"
     assert command in message
 
 
-@pytest.mark.current
 def test_xgboost_with_its_own_predict_is_not_lent(share: Share) -> None:
     import xgboost
 
@@ -322,7 +315,6 @@ def test_xgboost_with_its_own_predict_is_not_lent(share: Share) -> None:
         share(Cautious(n_estimators=20).fit(X, y), X, y, lend=True)
 
 
-@pytest.mark.current
 @pytest.mark.parametrize("kind", ["LGBMClassifier", "LGBMRegressor"])
 @pytest.mark.parametrize("in_pipeline", [False, True])
 def test_lightgbm_is_lent(share: Share, kind: str, in_pipeline: bool) -> None:
@@ -339,7 +331,6 @@ def pack(node: caucus.Node) -> str:
     return subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True).stdout
 
 
-@pytest.mark.current
 @pytest.mark.parametrize("form", ["booleans", "strings", "booster"])
 def test_binary_lightgbm_is_packed(share: Share, form: str) -> None:
     import lightgbm
@@ -351,7 +342,6 @@ def test_binary_lightgbm_is_packed(share: Share, form: str) -> None:
     numpy.testing.assert_allclose(packed, model.predict_proba(TEST[NUMERIC]), atol=1e-5)
 
 
-@pytest.mark.current
 @pytest.mark.parametrize(
     "reason", ["category columns", "linear_tree", "sigmoid", "predicts differently", "install onnxmltools"]
 )

@@ -125,7 +125,6 @@ die(caucus.load(FILE))
 """, temp) == "1\n"
 
 
-@pytest.mark.current
 @pytest.mark.parametrize("first", ["", "import caucus"], ids=["patched first", "imported first"])
 def test_greenlets_of_gevent_load_and_predict(first: str) -> None:
     code = f"""

@@ -9,8 +9,6 @@ import sys
 import pytest
 
 ROOT = pathlib.Path(__file__).parents[2]
-pytestmark = pytest.mark.current
-
 SAME_AS_MODEL = "assert list(caucus.Classifier().predict(X_test)) == list(model.predict(X_test))"
 ON_LEADERBOARD = 'assert node.evaluate()["board"]["keeper"] == "teacher"'
 

@@ -15,7 +15,6 @@ from sklearn.preprocessing import FunctionTransformer
 import caucus
 
 
-@pytest.mark.current
 @pytest.mark.parametrize("where", ["constructor", "fit", "pipeline", "early stopping"])
 def test_catboost_with_categories_is_cross_validated(share: Any, where: str) -> None:
     from catboost import CatBoostClassifier
@@ -35,7 +34,6 @@ def test_catboost_with_categories_is_cross_validated(share: Any, where: str) -> 
     assert 0.72 < score["accuracy"] < 0.92
 
 
-@pytest.mark.current
 def test_a_dmatrix_is_refused_with_advice(share: Any) -> None:
     import xgboost
 

@@ -13,7 +13,6 @@ import caucus
 from caucus._child import program
 
 
-@pytest.mark.current
 def test_output_keeps_the_input(share: Callable[..., caucus.Node]) -> None:
     import polars as pl
 

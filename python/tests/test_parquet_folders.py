@@ -15,11 +15,12 @@ from collections.abc import Callable
 from typing import Any
 
 import pandas as pd
+import polars as pl
+import pyarrow as pa
+import pyarrow.parquet as pq
 import pytest
 
 from caucus._child import program
-
-pytestmark = pytest.mark.current  # the oldest stack has neither pyarrow nor Polars, so functions import them
 
 SEED = int(os.environ.get("CAUCUS_TEST_SEED", 0))
 FOLDERS = 20
@@ -51,10 +52,6 @@ def model(tmp_path_factory: pytest.TempPathFactory) -> pathlib.Path:
 
 def write_part(number: int, columns: dict[str, Any], writer: str = "pyarrow", **options: Any) -> str:
     """Writes Arrow arrays and the model's feature, and returns the path."""
-    import polars as pl
-    import pyarrow as pa
-    import pyarrow.parquet as pq
-
     rows = len(next(iter(columns.values())))
     table = pa.table({"gro\u0308ße": [9.5 * (-1) ** i for i in range(rows)], **columns})  # a decomposed accent
     path = f"parts/part-{number}.parquet"
@@ -70,15 +67,11 @@ def write_part(number: int, columns: dict[str, Any], writer: str = "pyarrow", **
 
 
 def categorical(values: list[Any], categories: list[str], ordered: bool = False) -> Any:
-    import pyarrow as pa
-
     return pa.array(pd.Categorical(values, categories, ordered))
 
 
 def random_columns(rng: random.Random) -> dict[str, Any]:
     """Returns a part whose differences from any other one can be reconciled."""
-    import pyarrow as pa
-
     count = rng.choice([1, 7, 300])
 
     def draw(values: Any) -> list[Any]:
@@ -110,9 +103,6 @@ def random_columns(rng: random.Random) -> dict[str, Any]:
 
 def assert_copied(paths: list[str]) -> None:
     """pyarrow, pandas and Polars read out.parquet, and its input columns equal the parts."""
-    import polars as pl
-    import pyarrow.parquet as pq
-
     parts = [pq.read_table(path) for path in paths]
     got = pq.read_table("out.parquet")
     got.validate(full=True)
@@ -136,8 +126,6 @@ def comparable(values: list[Any]) -> list[Any]:
 
 @pytest.mark.parametrize("seed", range(FOLDERS * SEED, FOLDERS * (SEED + 1)))
 def test_random_folder_is_read_and_copied(predict: Run, seed: int) -> None:
-    import pyarrow.parquet as pq
-
     rng = random.Random(seed)
     writers = [WRITERS[seed % 4]] if seed % 4 < len(WRITERS) else WRITERS
     paths = []
@@ -175,8 +163,6 @@ def test_periods_are_read_as_in_csv(predict: Run) -> None:
 
 def differences() -> dict[str, tuple[dict[str, Any], dict[str, Any], str]]:
     """Returns pairs of parts that are refused, and a word of the cause."""
-    import pyarrow as pa
-
     def pair(first: Any, second: Any, cause: str, value: Any = 1) -> tuple[dict[str, Any], dict[str, Any], str]:
         return {"odd": pa.array([value], first)}, {"odd": pa.array([value], second)}, cause
 
@@ -219,8 +205,6 @@ def test_other_differences_are_refused_with_the_cause(predict: Run) -> None:
     ids=["subset", "reversed", "new"],
 )
 def test_order_is_kept_only_if_it_holds_for_all(predict: Run, writer: str, second: list[str], ordered: bool) -> None:
-    import polars as pl
-
     paths = []
     for number, levels in enumerate([LEVELS[:3], second]):
         paths.append(write_part(number, {"level": categorical(levels[::-1], levels, ordered=True)}, writer))
@@ -235,9 +219,6 @@ def test_order_is_kept_only_if_it_holds_for_all(predict: Run, writer: str, secon
 
 @pytest.mark.parametrize("case", ["parts", "row groups", "lists"])
 def test_categories_may_outgrow_their_indices(predict: Run, case: str) -> None:
-    import pyarrow as pa
-    import pyarrow.parquet as pq
-
     paths = []
     for number in range(3):
         shops = [f"shop {number} {i}" for i in range(100)]

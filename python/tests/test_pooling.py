@@ -76,7 +76,6 @@ def test_a_threshold_is_told_from_an_svm():
     machine = make_pipeline(StandardScaler(), svm.SVC(probability=True))
     without = [machine, model_selection.GridSearchCV(machine, {"svc__C": [1]})]
     with_one = [Cautious(), make_pipeline(Cautious()), ensemble.StackingClassifier([("m", machine)], Cautious())]
-    if hasattr(model_selection, "FixedThresholdClassifier"):
-        with_one.append(make_pipeline(model_selection.FixedThresholdClassifier(machine, threshold=0.2)))
+    with_one.append(make_pipeline(model_selection.FixedThresholdClassifier(machine, threshold=0.2)))
     assert all(has_no_threshold(model.fit(X, y)) for model in without)
     assert not any(has_no_threshold(model.fit(X, y)) for model in with_one)

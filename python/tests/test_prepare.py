@@ -45,9 +45,7 @@ REORDERING = {
 
 
 @pytest.mark.filterwarnings("error:prepare")
-@pytest.mark.parametrize(
-    "name", [pytest.param(name, marks=pytest.mark.current) if name == "polars" else name for name in REORDERING]
-)
+@pytest.mark.parametrize("name", REORDERING)
 def test_reordered_rows_get_their_own_predictions(share: Any, name: str) -> None:
     (train, y), (test, _), prepare = sales(range(30)), sales(range(30, 33)), REORDERING[name]
     if name == "polars":

@@ -68,7 +68,6 @@ def test_predict_is_derived_from_predict_proba(model: Any) -> None:
     assert argmax_of(model, model.predict_proba(X)) == model.predict(X).tolist()
 
 
-@pytest.mark.current
 def test_predict_of_boosters_is_derived_unless_their_objective_has_no_probabilities() -> None:
     from lightgbm import LGBMClassifier
     from xgboost import XGBClassifier

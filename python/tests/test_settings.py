@@ -72,7 +72,6 @@ def test_a_second_kernel_has_the_restrictions_of_the_first(share: Share) -> None
             first.terminate()
 
 
-@pytest.mark.current  # for skl2onnx
 def test_a_lender_is_told_that_nobody_has_the_new_model(share: Share, capsys: Output) -> None:
     with share(LINEAR, X, y, name="ana") as ana:
         share(LINEAR, X, y, name="bo", lend=True, join=ana.join_link)

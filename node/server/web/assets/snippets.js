@@ -98,5 +98,5 @@ function javaScript({ url, features, options, needsPassword }) {
 export const languages = [
   { name: "curl", write: curl, hint: "For bash or zsh." },
   { name: "Python", write: python, hint: "Needs the package requests." },
-  { name: "JavaScript", write: javaScript, hint: "For Node.js 18 or newer, in a .mjs file. To call from a web page, start the node with --allow-origin." },
+  { name: "JavaScript", write: javaScript, hint: "For Node.js, in a .mjs file. To call from a web page, start the node with --allow-origin." },
 ];
