@@ -75,7 +75,9 @@ def _explain_import_error(converter: str, error: Exception) -> str:
     module = (error.name or "") if isinstance(error, ImportError) else ""
     if isinstance(error, ModuleNotFoundError) and module in (converter, "skl2onnx", "onnx", "sklearn"):
         return f'{module} is missing. Run "pip install {converter}", and share the model again'
-    if module.startswith("sklearn"):
+    if module.startswith("packaging"):  # skl2onnx does not declare it
+        command = "pip install packaging"
+    elif module.startswith("sklearn"):
         command = f'pip install --upgrade skl2onnx "{TESTED_SKLEARN}"'
     else:
         command = f"pip install --upgrade {converter} onnx protobuf"

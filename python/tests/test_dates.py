@@ -46,7 +46,8 @@ def test_the_made_up_dates_of_a_teammate_are_readable(share, kind):
                 assert ana.poll() is None and time.monotonic() < deadline
                 time.sleep(0.1)
             why = [program(), "consensus", "--why", "day=2021-02-03", "size=0", "--quorum=2", "--node=ana"]
-            assert "Mostly because day is 2021-02-03" in subprocess.check_output(why, text=True)
+            explanation = subprocess.check_output(why, stderr=subprocess.STDOUT, text=True)
+            assert "Mostly because day is 2021-02-03" in explanation
         finally:
             ana.terminate()
     assert all(isinstance(day, kind) and datetime.date.fromisoformat(str(day)) for day in asked)

@@ -30,6 +30,7 @@ EXAMPLES = ROOT / "examples"
 PORT = re.compile(r"\b[56]00[1-3]\b")
 TIMEOUT = 300  # seconds; enough for a busy machine
 
+
 def commands_of(readme: str) -> Iterator[str]:
     """Yield the lines of the sh blocks, and those after a $ in the console blocks."""
     for kind, block in re.findall(r"```(sh|console)\n(.*?)```", readme, re.DOTALL):
