@@ -56,12 +56,12 @@ engines: $(BINARY) ## run the guide's snippets on Dask, Spark and MLflow; needs 
 		pytest -p no:cacheprovider --durations=3 tests/engines $(if $(WITHOUT_SPARK),-k "not spark")
 
 interop: ## test against real model servers, exporters and clients; needs uv and npm: make interop [ONLY=mlflow] [CAUCUS_UNPINNED=1]
-	uv run --no-project --isolated --python 3.11 --with-requirements tests/interop/requirements/pytest.txt \
+	uv run --no-project --isolated --python $(PYTHON_VERSION) --with-requirements tests/interop/requirements/pytest.txt \
 		pytest -p no:cacheprovider tests/interop -k "$(ONLY)"
 
 interop-lock: ## pin the newest versions for make interop: make interop-lock [ONLY=mlflow]
 	for f in tests/interop/requirements/$(or $(ONLY),*).in; do \
-		uv pip compile --quiet --upgrade --universal --python-version 3.11 --no-header --no-annotate $$f -o $${f%.in}.txt || exit; \
+		uv pip compile --quiet --upgrade --universal --python-version $(PYTHON_VERSION) --no-header --no-annotate $$f -o $${f%.in}.txt || exit; \
 	done
 
 simulate: ## search for faults with simulated teams: make simulate [FOR=1h] [SEED=1]

@@ -57,8 +57,13 @@ func TestLoadRejectsMalformedExports(t *testing.T) {
 func TestOperatorsOfScikitLearnPipelinesRun(t *testing.T) {
 	cut := message(1, "X", 1, "lengths", 2, "a", 2, "b", 4, "Split", 5, message(1, "axis", 3, -1))
 	lengths := message(1, 2, 2, 7, 7, "\x01\x03", 8, "lengths")
+	lessMinimum := []any{
+		1, message(1, "X", 2, "a", 4, "Neg"), 1, message(1, "a", 2, "b", 4, "ReduceMax", 5, message(1, "axis", 3, 1)),
+		1, message(1, "X", 1, "b", 2, "c", 4, "Add"), 1, linear("c", 1, 0, 0, -0.2),
+	}
 	for name, file := range map[string][]byte{
 		"ArgMin, for isotonic calibration": choosing("ArgMin", 1),
+		"ReduceMax, for a Normalizer":      model(lessMinimum...),
 		"Sqrt, for PCA(whiten=True)":       model(1, message(1, "X", 2, "a", 4, "Sqrt"), 1, linear("a", 2, 0, 0, -1)),
 		"Split, for min_frequency":         model(5, lengths, 1, cut, 1, linear("b", -1, 1, 0)),
 	} {

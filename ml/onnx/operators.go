@@ -52,6 +52,7 @@ var operators = map[string]operator{
 	"ArgMax":          reduce(func(row []float64) float64 { return float64(floats.MaxIdx(row)) }),
 	"ArgMin":          reduce(func(row []float64) float64 { return float64(argMin(row)) }),
 	"ReduceLogSumExp": reduce(floats.LogSumExp),
+	"ReduceMax":       reduce(slices.Max[[]float64]),
 	"ReduceMean":      reduce(func(row []float64) float64 { return floats.Sum(row) / float64(len(row)) }),
 	"ReduceProd":      reduce(floats.Prod),
 	"ReduceSum":       reduce(floats.Sum),

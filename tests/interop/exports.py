@@ -206,15 +206,15 @@ def export_scikit_learn() -> None:
     boosting = ensemble.HistGradientBoostingRegressor
     case("exact/forest-imputer", make_pipeline(SimpleImputer(), forest), X, binary)
     case("exact/boosting-missing", boosting(max_iter=10), X, score)
-    case("lossy/tree-missing", DecisionTreeClassifier(max_depth=4, random_state=0), X, binary, array)
-    case("lossy/forest-missing", forest, X, binary, array)
-    case("lossy/extra-trees-missing", ensemble.ExtraTreesRegressor(5, max_depth=4, random_state=0), X, score, array)
+    case("exact/tree-missing", DecisionTreeClassifier(max_depth=4, random_state=0), X, binary, array)
+    case("exact/forest-missing", forest, X, binary, array)
+    case("exact/extra-trees-missing", ensemble.ExtraTreesRegressor(5, max_depth=4, random_state=0), X, score, array)
     case("lossy/boosting-categories", boosting(max_iter=10, categorical_features=[0, 1]), codes, score)
     for loss in ["poisson", "gamma"]:
-        case(f"lossy/boosting-{loss}", boosting(max_iter=10, loss=loss), numbers, amount)
-    case("lossy/normalizer-max", make_pipeline(Normalizer("max"), LinearRegression()), numbers, score)
-    case("lossy/discriminant-binary", LinearDiscriminantAnalysis(), numbers, binary)
-    case("lossy/sgd-huber", SGDClassifier(loss="modified_huber", random_state=0), numbers, names)
+        case(f"exact/boosting-{loss}", boosting(max_iter=10, loss=loss), numbers, amount)
+    case("exact/normalizer-max", make_pipeline(Normalizer("max"), LinearRegression()), numbers, score)
+    case("exact/discriminant-binary", LinearDiscriminantAnalysis(), numbers, binary)
+    case("exact/sgd-huber", SGDClassifier(loss="modified_huber", random_state=0), numbers, names)
 
 
 def export_float64() -> None:

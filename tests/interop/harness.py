@@ -25,13 +25,14 @@ NO_TELEMETRY = {
 }
 
 
-def install(name: str, version: str = "3.11") -> Path:
+def install(name: str) -> Path:
     """Install requirements/NAME.txt into a cached virtual environment, and return its Python."""
     unpinned = os.environ.get("CAUCUS_UNPINNED") == "1"
     cache = Path(os.environ.get("XDG_CACHE_HOME", Path.home() / ".cache"))
     folder = cache / "caucus-interop" / ("newest" if unpinned else "pinned") / name
     python = folder / "bin" / "python"
     if not python.exists():
+        version = (HERE.parents[1] / ".python-version").read_text().strip()
         subprocess.run(["uv", "venv", "--quiet", "--clear", "--no-project", "--python", version, folder], check=True)
     command = ["install", "--upgrade", "--exact", "-r", f"{name}.in"] if unpinned else ["sync", f"{name}.txt"]
     subprocess.run(["uv", "pip", *command, "--python", python], cwd=HERE / "requirements", check=True)

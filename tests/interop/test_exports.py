@@ -1,7 +1,6 @@
 """Fresh exports give the predictions of the library that made them, and of onnxruntime."""
 import csv
 import json
-import os
 import subprocess
 from collections.abc import Callable
 from pathlib import Path
@@ -15,7 +14,7 @@ from harness import HERE, TIMEOUT, Node, Process
 @pytest.fixture(scope="module")
 def exports(venv: Callable[..., Path], tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("exports")
-    python = venv("exporters", os.environ.get("CAUCUS_PYTHON", "3.13"))  # current XGBoost does not install on 3.11
+    python = venv("exporters")
     subprocess.run([python, HERE / "exports.py", folder], check=True, timeout=TIMEOUT)
     return folder
 

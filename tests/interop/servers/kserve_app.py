@@ -1,4 +1,5 @@
 """KServe, with the usual ways in which a predictor reads its request."""
+import asyncio
 from collections.abc import Callable
 from typing import Any
 
@@ -29,6 +30,7 @@ class LoopbackConfig(uvicorn.Config):
 
 
 uvicorn.Config = LoopbackConfig
+asyncio.set_event_loop(asyncio.new_event_loop())  # KServe expects one, and Python no longer makes it
 mixed = loans.fit()
 kserve.ModelServer(http_port=loans.port(), enable_grpc=False).start([
     Predictor("numbers", loans.fit("numbers"), lambda payload: payload.inputs[0].as_numpy()),
