@@ -37,6 +37,8 @@ def make_copy(model: Any, example: Any, missing: list[Any]) -> bytes:
     converter = "onnxmltools" if boosters else "skl2onnx"  # the first installs the second
     try:
         skl2onnx = importlib.import_module("skl2onnx")
+        if [int(part) for part in skl2onnx.__version__.split(".")[:2]] < [1, 21]:
+            raise ImportError("before 1.21, it loses the branches for missing values")
         if boosters:
             register_converters(skl2onnx)
     except Exception as e:  # mismatched versions also raise AttributeError, TypeError and others

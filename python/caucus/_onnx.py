@@ -1,4 +1,4 @@
-"""Exports scikit-learn models with skl2onnx, and corrects how its files treat missing values."""
+"""Exports scikit-learn models with skl2onnx, and corrects how its files treat missing strings."""
 
 import copy
 import importlib
@@ -9,7 +9,6 @@ from typing import Any
 from ._cells import names_of, plain, rows_of
 from ._lightgbm import booster_of
 
-MISSING_GOES_LEFT = "nodes_missing_value_tracks_true"  # an attribute of ONNX's tree ensembles
 MISSING_STRING = ""  # what a node feeds to a string input whose value is missing
 
 
@@ -78,31 +77,6 @@ def _attributes(nodes: list[Any], op_prefix: str) -> list[dict[str, Any]]:
     return [{a.name: a for a in node.attribute} for node in nodes if node.op_type.startswith(op_prefix)]
 
 
-def _convert_trees(scope: Any, operator: Any, container: Any) -> None:
-    """Send missing values down the branch that each split has learned. skl2onnx always sends them right."""
-    nodes = _convert(scope, operator, container)
-    model = operator.raw_operator
-    trees = [estimator.tree_ for estimator in getattr(model, "estimators_", [model])]
-    goes_left = [tree.missing_go_to_left.astype(bool) & (tree.children_left >= 0) for tree in trees]
-    for ensemble in _attributes(nodes, "TreeEnsemble"):
-        ids = zip(ensemble["nodes_treeids"].ints, ensemble["nodes_nodeids"].ints)
-        ensemble[MISSING_GOES_LEFT].ints[:] = [int(goes_left[tree][node]) for tree, node in ids]
-
-
-def _convert_histogram_boosting(scope: Any, operator: Any, container: Any) -> None:
-    """Write the branches of missing values as integers. skl2onnx mixes in Booleans, which protobuf 7 rejects."""
-    add_node = container.add_node
-
-    def add_node_with_integers(*args: Any, **attributes: Any) -> None:
-        if MISSING_GOES_LEFT in attributes:
-            attributes[MISSING_GOES_LEFT] = list(map(int, attributes[MISSING_GOES_LEFT]))
-        add_node(*args, **attributes)
-
-    container.add_node = add_node_with_integers
-    _convert(scope, operator, container)
-    container.add_node = add_node
-
-
 def _convert_imputer(scope: Any, operator: Any, container: Any) -> None:
     """Impute missing strings. skl2onnx refuses an imputer that looks for NaN among strings."""
     imputer = operator.raw_operator
@@ -138,16 +112,6 @@ def _has_missing_string(categories: Any) -> bool:
 
 
 CONVERTERS = {
-    "DecisionTreeClassifier": _convert_trees,
-    "DecisionTreeRegressor": _convert_trees,
-    "ExtraTreeClassifier": _convert_trees,
-    "ExtraTreeRegressor": _convert_trees,
-    "ExtraTreesClassifier": _convert_trees,
-    "ExtraTreesRegressor": _convert_trees,
-    "RandomForestClassifier": _convert_trees,
-    "RandomForestRegressor": _convert_trees,
-    "HistGradientBoostingClassifier": _convert_histogram_boosting,
-    "HistGradientBoostingRegressor": _convert_histogram_boosting,
     "SimpleImputer": _convert_imputer,
     "OneHotEncoder": _convert_one_hot_encoder,
     "OrdinalEncoder": _convert_ordinal_encoder,

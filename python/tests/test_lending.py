@@ -282,6 +282,7 @@ def test_a_copy_with_other_probabilities_is_not_lent(share: Share) -> None:
     "damage, cause, command",
     [
         ("sys.modules['skl2onnx'] = None", "skl2onnx is missing", "pip install skl2onnx"),
+        ("import skl2onnx; skl2onnx.__version__ = '1.20.0'", "before 1.21", "--upgrade skl2onnx"),
         ("sys.modules['packaging'] = None", "packaging", "pip install packaging"),
         ("del sklearn.linear_model.Lars", "cannot import name 'Lars'", '--upgrade skl2onnx "scikit-learn<'),
         ("sys.modules['google.protobuf'] = None", "google.protobuf", "--upgrade skl2onnx onnx protobuf"),
