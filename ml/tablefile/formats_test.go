@@ -32,7 +32,7 @@ func zipped(files ...string) string {
 
 func gzipped(text string) string {
 	var b bytes.Buffer
-	z := gzip.NewWriter(&b)
+	z, _ := gzip.NewWriterLevel(&b, gzip.BestCompression)
 	io.WriteString(z, text)
 	z.Close()
 	return b.String()
