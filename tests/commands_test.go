@@ -106,7 +106,7 @@ command caucus consensus earlier.caucus new.csv --save parts/year=2024/part.0.pa
 	"docs/concepts/privacy.md":  hospitals,
 }
 
-const hospitals = "$PYTHON make_data.py\n"
+const hospitals = "python3 make_data.py\n"
 
 // wantedOutput has patterns that the output of a document's commands must match.
 var wantedOutput = map[string][]string{"README.md": {
