@@ -514,3 +514,11 @@ func TestLeavingEndsLendingAndTheHiddenTest(t *testing.T) {
 		bo exports
 		bo types`)
 }
+
+// This tree relies on the ward, so a file without that column would be refused.
+func TestPredictionsAreLentForRowsWithAnEmptyFeature(t *testing.T) {
+	play(t, `
+		ana types data=own model=tree
+		ana types lend=true answers=asked
+	`)
+}

@@ -69,7 +69,7 @@ func (p *person) isTeammate(m api.Member) bool {
 
 // askedPath returns a file with the row that a calm asks about.
 func (s *scenario) askedPath(p *person) string {
-	if err := os.WriteFile(p.path("asked"), []byte("size,age,colour\n48,44,red\n50,30,blue\n"), 0o600); err != nil {
+	if err := os.WriteFile(p.path("asked"), []byte("size,age,colour,ward\n48,44,red,\n50,30,blue,\n"), 0o600); err != nil {
 		s.t.Fatal(err)
 	}
 	return p.path("asked")
