@@ -31,6 +31,9 @@ func (h *runner) checkTestTask(d resume.Decision) resume.Decision {
 	if scopes[settings.HandOut].Task.Target == "" && scopes[settings.Test].Task.Target == "" {
 		return d
 	}
+	if d.Settings.Data == "" && d.Settings.HasFlowers() { // a handed-out table may take Iris's place, so finishPlan decides
+		return d
+	}
 	task := resume.TaskReader(h.Terminal, loader.LoadModel)(d.Settings, d.Last.TeamTargets())
 	d, notes := withoutOtherTasks(d, task)
 	d.Notes = append(d.Notes, notes...)

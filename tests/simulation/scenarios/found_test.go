@@ -522,3 +522,12 @@ func TestPredictionsAreLentForRowsWithAnEmptyFeature(t *testing.T) {
 		ana types lend=true answers=asked
 	`)
 }
+
+func TestStudentKeepsHerOwnHiddenTestAfterARestart(t *testing.T) {
+	play(t, `
+		ana types data=own hand-out=true
+		cy types join=ana
+		cy types test=c
+		cy types
+	`)
+}
