@@ -531,3 +531,13 @@ func TestStudentKeepsHerOwnHiddenTestAfterARestart(t *testing.T) {
 		cy types
 	`)
 }
+
+func TestARemovedMemberReturnsWithSendRows(t *testing.T) {
+	play(t, `
+		ana types
+		bo types data=own join=ana
+		ana removes bo
+		bo types send-rows=true
+		bo clicks join=ana
+	`)
+}

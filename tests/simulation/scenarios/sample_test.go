@@ -89,7 +89,7 @@ func (s *scenario) sampleSecrets(p *person, now settings) (all []secret) {
 // checkSendRowsHasEnded checks that a link which has led to another team has ended the setting.
 func (s *scenario) checkSendRowsHasEnded(p *person, asked, now settings) {
 	token := p.storedToken()
-	hasMoved := token != p.tokenBeforeLink && strings.HasSuffix(asked["join"], "="+token)
+	hasMoved := s.teamOf(tagOf(token)) != s.teamOf(tagOf(p.tokenBeforeLink)) && strings.HasSuffix(asked["join"], "="+token)
 	if hasMoved && now.isOn("send-rows") && !asked.isOn("send-rows") {
 		s.broken("--send-rows has followed a node to another team", "%s", p.Name)
 	}
