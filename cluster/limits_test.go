@@ -7,8 +7,6 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"runtime"
 	"strings"
 	"sync"
@@ -21,6 +19,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/gossip"
 	"caucus/cluster/identity"
+	"caucus/tests/proxy"
 	"caucus/tests/simulation"
 )
 
@@ -33,12 +32,10 @@ func testTunnel(t *simulation.T) {
 	var public atomic.Value
 	public.Store("")
 	hub := start(t, root, "hub", func(c *cluster.Config) { c.Public = func() string { return public.Load().(string) } })
-	target, _ := url.Parse(hub.Self().URL)
-	proxy := httputil.NewSingleHostReverseProxy(target)
-	proxy.Transport = t.Local.Client().Transport
+	forward := proxy.To(hub.Self().URL, t.Local.Client().Transport)
 	tunnel := t.Local.Serve("127.0.0.1:0", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		requests.Add(1)
-		proxy.ServeHTTP(w, r)
+		forward.ServeHTTP(w, r)
 	}))
 	public.Store(tunnel)
 	hub.Changed()

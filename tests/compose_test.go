@@ -7,9 +7,8 @@ import (
 	"io"
 	"log"
 	"net"
+	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -20,6 +19,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/tests/proxy"
 )
 
 // TestCompose plays docker-compose.yml as users have it: the same files, on free ports.
@@ -142,9 +142,9 @@ func TestCompose(t *testing.T) {
 // joinFromOutside restarts knn with the public URL of a forwarder, as ngrok is one, and starts a teammate on the host
 // that joins by knn's invitation. It returns that teammate's port.
 func joinFromOutside(t *testing.T, knnPort string, compose func(...string) string, setenv func(string)) (port string) {
-	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: "127.0.0.1:" + knnPort})
-	proxy.ErrorLog = log.New(io.Discard, "", 0) // the teammate keeps calling after knn has stopped
-	forwarder := httptest.NewServer(proxy)
+	forward := proxy.To("http://127.0.0.1:"+knnPort, http.DefaultTransport)
+	forward.ErrorLog = log.New(io.Discard, "", 0) // the teammate keeps calling after knn has stopped
+	forwarder := httptest.NewServer(forward)
 	t.Cleanup(forwarder.Close)
 	setenv("CAUCUS_PUBLIC_URL=" + forwarder.URL)
 	compose("up", "--wait", "--detach")

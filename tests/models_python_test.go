@@ -4,14 +4,14 @@ package tests
 
 import (
 	"bufio"
-	"net/http/httputil"
-	"net/url"
+	"net/http"
 	"os"
 	"os/exec"
 	"testing"
 
 	"caucus/ml"
 	"caucus/node/model/bridge"
+	"caucus/tests/proxy"
 )
 
 func TestSharedPythonModelsConform(t *testing.T) {
@@ -30,7 +30,7 @@ func TestSharedPythonModelsConform(t *testing.T) {
 			t.Fatalf("Python serves no model for %s. It needs scikit-learn: make test-all", task)
 		}
 		t.Run(task, func(t *testing.T) {
-			python := httputil.NewSingleHostReverseProxy(must(url.Parse(lines.Text())))
+			python := proxy.To(lines.Text(), http.DefaultTransport)
 			checkExternal(t, python, ml.Properties{Concurrency: 1, RowWise: true, RowsPerCall: rowsPerCall[task]}, func(address string) ml.Model {
 				return bridge.Open(t.Context(), nil, address)
 			})

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httputil"
-	"net/url"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -20,6 +18,7 @@ import (
 	"caucus/node/addon/hiddentest"
 	"caucus/node/api"
 	"caucus/node/model/lent"
+	"caucus/tests/proxy"
 	"caucus/tests/simulation"
 )
 
@@ -79,16 +78,14 @@ func testHiddenTargetsAndDroppedCellsNeverLeave(t *simulation.T) {
 
 // through returns a tunnel to a node. change sees each reply on its way.
 func through(t *simulation.T, n running, change func([]byte) []byte) string {
-	to, _ := url.Parse(n.URL())
-	proxy := httputil.NewSingleHostReverseProxy(to)
-	proxy.ModifyResponse = func(r *http.Response) error {
+	tunnel := proxy.To(n.URL(), t.Local.Client().Transport)
+	tunnel.ModifyResponse = func(r *http.Response) error {
 		body, err := io.ReadAll(r.Body)
 		r.Body = io.NopCloser(bytes.NewReader(change(body)))
 		r.Header.Del("Content-Length")
 		return err
 	}
-	proxy.Transport = t.Local.Client().Transport
-	return t.Local.Serve("127.0.0.1:0", proxy)
+	return t.Local.Serve("127.0.0.1:0", tunnel)
 }
 
 func TestOnlyMembersGetTheTable(t *testing.T) { simulation.Run(t, testOnlyMembersGetTheTable) }

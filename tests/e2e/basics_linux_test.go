@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"net/http/httputil"
-	"net/url"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -17,6 +15,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"caucus/cluster/identity"
+	"caucus/tests/proxy"
 )
 
 // tunnel is a proxy in front of a machine. It passes HTTP and WebSockets, and reads along.
@@ -43,7 +42,7 @@ func (t *tunnel) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	t.requests.Add(1)
 	fmt.Fprintln(&t.seen, r.RequestURI, r.Header)
 	if !websocket.IsWebSocketUpgrade(r) {
-		httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: t.node}).ServeHTTP(w, r)
+		proxy.To("http://"+t.node, http.DefaultTransport).ServeHTTP(w, r)
 		return
 	}
 	node, _, err := websocket.DefaultDialer.Dial("ws://"+t.node+r.RequestURI, nil)

@@ -8,8 +8,6 @@ import (
 	"math/rand/v2"
 	"net"
 	"net/http"
-	"net/http/httputil"
-	"net/url"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -17,6 +15,7 @@ import (
 	"time"
 
 	"caucus/node/api"
+	"caucus/tests/proxy"
 )
 
 // wifi is a network in which machines hear each other, as at home or at a university.
@@ -181,7 +180,7 @@ func TestPublicURLWithPathAndContainerNotice(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	behind := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: server.address + ":5001"})
+	behind := proxy.To("http://"+server.address+":5001", http.DefaultTransport)
 	web := &http.Server{Handler: http.StripPrefix("/caucus", behind)}
 	go web.Serve(l)
 	t.Cleanup(func() { web.Close() })

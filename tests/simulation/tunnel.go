@@ -14,9 +14,10 @@ import (
 	"net/http"
 	"net/http/httputil"
 	"net/netip"
-	"net/url"
 	"sync/atomic"
 	"time"
+
+	"caucus/tests/proxy"
 )
 
 // A Tunnel simulates ngrok: a public server that forwards HTTP to one port of a host, even behind NAT.
@@ -42,12 +43,12 @@ func (h *Host) OpenTunnel(port uint16) *Tunnel {
 	server := t.Server.Start()
 	l, err := server.Listen(":443")
 	h.check(err)
-	proxy := newProxy(server, h, port)
+	forward := newProxy(server, h, port)
 	handler := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		t.requests.Add(1)
-		proxy.ServeHTTP(w, r)
+		forward.ServeHTTP(w, r)
 	})
-	quiet := &http.Server{Handler: handler, ErrorLog: proxy.ErrorLog}
+	quiet := &http.Server{Handler: handler, ErrorLog: forward.ErrorLog}
 	go quiet.Serve(tls.NewListener(l, &tls.Config{Certificates: []tls.Certificate{tunnelCertificate}, CurvePreferences: quickCurve}))
 	return t
 }
@@ -56,18 +57,18 @@ func (h *Host) OpenTunnel(port uint16) *Tunnel {
 func (t *Tunnel) Requests() int { return int(t.requests.Load()) }
 
 func newProxy(server *Process, to *Host, port uint16) *httputil.ReverseProxy {
-	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: "localhost"})
-	proxy.ErrorLog = log.New(io.Discard, "", 0)
-	proxy.Transport = &http.Transport{DisableKeepAlives: true, DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
+	transport := &http.Transport{DisableKeepAlives: true, DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
 		ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
 		defer cancel()
 		return server.call(ctx, to, netip.AddrPortFrom(loopback, port))
 	}}
-	proxy.ErrorHandler = func(w http.ResponseWriter, _ *http.Request, _ error) {
+	forward := proxy.To("http://localhost", transport)
+	forward.ErrorLog = log.New(io.Discard, "", 0)
+	forward.ErrorHandler = func(w http.ResponseWriter, _ *http.Request, _ error) {
 		w.Header().Set("Ngrok-Error-Code", "ERR_NGROK_8012") // the program behind the tunnel does not answer
 		w.WriteHeader(http.StatusBadGateway)
 	}
-	return proxy
+	return forward
 }
 
 const tunnelDomain = "tunnel.test"

@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
@@ -17,6 +15,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/tests/proxy"
 )
 
 // labelsAreApart is JavaScript: no label of the diagram covers another one, or leaves the diagram.
@@ -80,9 +79,8 @@ func openWithCrowd(t *testing.T, n *node.Node, members []api.Member) *page {
 	for i, m := range members {
 		weights = append(weights, map[string]any{"node": m.ID, "counts": float64(1+i%4) / 100, "muted": i == 9})
 	}
-	target, _ := url.Parse(n.URL())
 	routes := http.NewServeMux()
-	routes.Handle("/", httputil.NewSingleHostReverseProxy(target))
+	routes.Handle("/", proxy.To(n.URL(), http.DefaultTransport))
 	routes.HandleFunc("/events", func(w http.ResponseWriter, r *http.Request) {
 		team := n.Members(r.Context())
 		team.Self = members[0].ID
@@ -94,9 +92,9 @@ func openWithCrowd(t *testing.T, n *node.Node, members []api.Member) *page {
 		http.NewResponseController(w).Flush()
 		<-r.Context().Done()
 	})
-	proxy := httptest.NewServer(routes)
-	t.Cleanup(proxy.Close)
-	p := openInFront(t, strings.Replace(n.WebUILink(), n.URL(), proxy.URL, 1))
+	front := httptest.NewServer(routes)
+	t.Cleanup(front.Close)
+	p := openInFront(t, strings.Replace(n.WebUILink(), n.URL(), front.URL, 1))
 	p.wait(`document.querySelector(".member")`)
 	p.ready() // its map is a round, too
 	p.watchTeam()

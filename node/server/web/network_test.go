@@ -8,8 +8,6 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"strings"
 	"testing"
 
@@ -22,6 +20,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/tests/proxy"
 )
 
 // A firewall lets a node call only one address. When it is cut, the node seems to have been killed.
@@ -154,7 +153,7 @@ func TestTeamTabWarnsOfASoleRelayAndOfItsLoss(t *testing.T) {
 	host := contestant(t, "bo", 3)
 	host.PublicURL = "http://" + address
 	bo := startNode(t, host, nil)
-	tunnel.Config.Handler = httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: addressOf(bo)})
+	tunnel.Config.Handler = proxy.To(bo.URL(), http.DefaultTransport)
 	tunnel.Start()
 	startAtHome := func(c node.Config) *node.Node {
 		c.Machine = machine.This()

@@ -5,8 +5,6 @@ package web_test
 import (
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"slices"
 	"strings"
 	"sync"
@@ -18,6 +16,7 @@ import (
 
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
+	"caucus/tests/proxy"
 )
 
 // pageModule is JavaScript for a promise of what page.js exports.
@@ -34,23 +33,23 @@ type countingProxy struct {
 }
 
 func newCountingProxy(t *testing.T, n *node.Node) *countingProxy {
-	target, _ := url.Parse(n.URL())
-	proxy, forward := &countingProxy{closed: make(chan struct{}, 100)}, httputil.NewSingleHostReverseProxy(target)
-	proxy.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		proxy.mu.Lock()
-		proxy.paths = append(proxy.paths, r.URL.Path)
-		proxy.mu.Unlock()
+	forward := proxy.To(n.URL(), http.DefaultTransport)
+	counter := &countingProxy{closed: make(chan struct{}, 100)}
+	counter.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		counter.mu.Lock()
+		counter.paths = append(counter.paths, r.URL.Path)
+		counter.mu.Unlock()
 		if strings.HasSuffix(r.URL.Path, "/events") {
-			defer func() { proxy.closed <- struct{}{} }()
-			if status := proxy.streamStatus.Load(); status != 0 {
+			defer func() { counter.closed <- struct{}{} }()
+			if status := counter.streamStatus.Load(); status != 0 {
 				w.WriteHeader(int(status))
 				return
 			}
 		}
 		forward.ServeHTTP(w, r)
 	}))
-	t.Cleanup(proxy.Close)
-	return proxy
+	t.Cleanup(counter.Close)
+	return counter
 }
 
 // expect checks the sorted paths that were requested since its last call. Browsers differ in how often they get the icon.

@@ -5,8 +5,6 @@ package laptop_test
 import (
 	"fmt"
 	"net/http"
-	"net/http/httputil"
-	"net/url"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,6 +13,7 @@ import (
 	"time"
 
 	"caucus/node/api"
+	"caucus/tests/proxy"
 	"caucus/tests/simulation"
 	"caucus/tests/simulation/laptop"
 )
@@ -196,13 +195,12 @@ func TestDoctorNoticesAProxyWithoutWebSockets(t *testing.T) {
 	for name, passesWebSockets := range map[string]bool{"with": true, "without": false} {
 		simulation.RunCase(t, name, func(t *simulation.T) {
 			ana := laptop.New(t, "ana")
-			proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: "localhost:5001"})
-			proxy.Transport = ana.Browser.Client().Transport
+			forward := proxy.To("http://localhost:5001", ana.Browser.Client().Transport)
 			ana.Browser.Serve(":8080", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				if !passesWebSockets {
 					r.Header.Del("Upgrade")
 				}
-				proxy.ServeHTTP(w, r)
+				forward.ServeHTTP(w, r)
 			}))
 			mustServe(t, ana, "--public-url", fmt.Sprint("http://", ana.Address(), ":8080"))
 			found, err := ana.API().Doctor(t.Context())
