@@ -1,4 +1,4 @@
-"""Exports scikit-learn models with skl2onnx, and corrects how its files treat missing strings."""
+"""Exports scikit-learn models with skl2onnx, and corrects its files where they would predict differently."""
 
 import copy
 import importlib
@@ -24,6 +24,8 @@ def to_onnx(model: Any, example: Any) -> Any:
             part.flatten_transform = False
         if type(part).__name__ == "Pipeline":
             fold_scalers(part)
+        if type(part).__name__.startswith("HistGradientBoosting"):
+            _round_thresholds(part)
     classes = {type(part).__name__: type(part) for part in parts}
     opsets = {"": skl2onnx.get_latest_tested_opset_version(), "ai.onnx.ml": 3}  # onnxmltools states no version itself
     file = skl2onnx.convert_sklearn(
@@ -31,6 +33,7 @@ def to_onnx(model: Any, example: Any) -> Any:
         name=f"ONNX({type(model).__name__})",  # the default is random, and teammates fetch a file that has changed
         initial_types=_inputs(example, by_name="ColumnTransformer" in classes),
         target_opset=opsets if any(map(booster_of, parts)) else None,
+        options={classes["LinearSVC"]: {}} if "LinearSVC" in classes else None,  # or a pipeline adds an invalid one
         custom_conversion_functions={classes[name]: CONVERTERS[name] for name in classes.keys() & CONVERTERS},
     )
     if not hasattr(model, "predict_proba"):  # skl2onnx gives a hard VotingClassifier its shares of votes
@@ -51,6 +54,16 @@ def parts_of(model: Any) -> Iterator[Any]:
         return
     for part in inside:
         yield from parts_of(part)
+
+
+def _round_thresholds(model: Any) -> None:
+    """Round histogram boosting's thresholds to float32 as its inputs are. Many equal a training value.
+
+    skl2onnx would round them down, and so send that value the other way.
+    """
+    for trees in model._predictors:
+        for tree in trees:
+            tree.nodes["num_threshold"] = tree.nodes["num_threshold"].astype("float32")
 
 
 def _inputs(example: Any, by_name: bool) -> list[tuple[str, Any]]:

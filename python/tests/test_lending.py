@@ -21,6 +21,7 @@ from sklearn.model_selection import GridSearchCV, cross_val_predict
 from sklearn.neighbors import KNeighborsClassifier
 from sklearn.pipeline import make_pipeline
 from sklearn.preprocessing import FunctionTransformer, OneHotEncoder, OrdinalEncoder, StandardScaler
+from sklearn.svm import LinearSVC
 
 import caucus
 from caucus._child import program
@@ -125,6 +126,18 @@ def test_trees_with_missing_values(share: Share, model: Any) -> None:
 @pytest.mark.parametrize("kind", [ensemble.HistGradientBoostingClassifier, ensemble.HistGradientBoostingRegressor])
 def test_histogram_boosting_with_missing_values(share: Share, kind: Any) -> None:
     check_copy(share, kind(max_iter=5), TRAIN[NUMERIC], TEST[NUMERIC])
+
+
+@pytest.mark.parametrize("kind", [ensemble.HistGradientBoostingClassifier, ensemble.HistGradientBoostingRegressor])
+def test_histogram_boosting_whose_thresholds_are_training_values(share: Share, kind: Any) -> None:
+    check_copy(share, kind(max_iter=5, max_bins=16), TRAIN[NUMERIC].round(1), TEST[NUMERIC].round(1))
+
+
+def test_pipeline_that_ends_in_a_linear_svm(share: Share) -> None:
+    train, test = COMPLETE[NUMERIC], TEST[NUMERIC].dropna()
+    model = make_pipeline(StandardScaler(), LinearSVC()).fit(train, CLASSES)
+    votes = votes_of_copy(share, model, train, CLASSES, test)
+    assert [int(vote["label"]) for vote in votes] == list(model.predict(test))
 
 
 @pytest.mark.parametrize(
