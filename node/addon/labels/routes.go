@@ -187,6 +187,9 @@ func (s routes) addTable(c *gin.Context, t api.TestTable, notes []string) (any, 
 	if err != nil {
 		return nil, err
 	}
+	if err := c.Request.Context().Err(); err != nil { // the user has cancelled while the file was read
+		return nil, err
+	}
 	return s.saveLabels(v.Labels, rows, noRoom+left, notes)
 }
 
