@@ -109,7 +109,7 @@ func (s *summary) show() {
 	if s.asked == 0 && s.rows+s.resumed > 0 {
 		s.Say("Note: the output was already complete, so nothing was predicted. To use the current models, delete it.")
 	}
-	if s.rows == 0 {
+	if s.rows == 0 || s.asked == 0 && s.guessed > 0 { // the run that predicted them has reported their true confidence
 		return
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.reasons)) {
