@@ -29,7 +29,7 @@ type asker struct {
 }
 
 func (a *asker) flags(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&a.node, "node", "", "`NAME` of a node on this machine, or the URL of any (default: the one started last on this machine)")
+	cmd.Flags().StringVar(&a.node, "node", "", "`NAME` of a node on this machine, or the URL of any, also as URL#password=PASSWORD (default: the one started last on this machine)")
 	cmd.Flags().BoolVar(&a.json, "json", false, "Print the full response as JSON")
 }
 
