@@ -42,6 +42,13 @@ type Trimmable interface {
 	WithExtremesOf(table Card) Model
 }
 
+// A DateParser gets dates as text, and needs them spelled as in its training rows.
+type DateParser interface {
+	Model
+	// WithDatesOf returns a copy of the model, whose card is completed by Card.WithDatesOf.
+	WithDatesOf(rows []Row) Model
+}
+
 // An External model runs in another process, which may go down while the node runs.
 type External interface {
 	Model

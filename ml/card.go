@@ -63,6 +63,8 @@ type Column struct {
 	Trimming
 	// Date is the time.Parse layout of a date column. Min, Max and Typical are then days since 1970.
 	Date string `json:"date,omitempty" description:"Go time layout of a date feature; min, max and typical are then days since 1970"`
+	// TextDate is the table.ExactLayout of a notebook's column of dates, which its model gets as text.
+	TextDate string `json:"text_date,omitempty" description:"in a notebook: Go time layout of a text feature that has dates"`
 	// Form is the number format of the training data, such as a decimal comma or a unit.
 	Form table.Form `json:"form,omitzero" description:"number format of the training data, such as a decimal comma or a unit"`
 
@@ -108,7 +110,7 @@ func (c Column) Example() string {
 	case c.Text:
 		return "You won a prize, call now"
 	case c.Date != "":
-		return c.formatDate(c.Typical)
+		return table.FormatDate(c.Date, c.Typical)
 	case c.Form.Fractions:
 		return Percent(c.Typical).String()
 	}

@@ -157,10 +157,21 @@ func (c *Column) ForDecimals(rows []Row, index int) *Column {
 }
 
 // ReadTexts converts texts such as 2.155, 12% and 85 kg to numbers, using the formats of the card's columns. Not every
-// model can parse them itself. The input is not modified.
+// model can parse them itself. It also writes dates as a notebook has them. The input is not modified.
 func (c Card) ReadTexts(rows []Row) []Row {
 	out, copied := rows, false
+	set := func(i, j int, v Value) {
+		if !copied {
+			out, copied = CloneRows(rows), true
+		}
+		out[i][j] = v
+	}
 	for j := range c.Columns {
+		for i := 0; c.Columns[j].TextDate != "" && i < len(rows); i++ {
+			if date, ok := c.Columns[j].dateAsText(rows[i].At(j)); ok && date != rows[i][j] {
+				set(i, j, date)
+			}
+		}
 		if c.Columns[j].Text {
 			continue
 		}
@@ -180,10 +191,7 @@ func (c Card) ReadTexts(rows []Row) []Row {
 				continue
 			}
 			if x, ok := column.readText(s); ok {
-				if !copied {
-					out, copied = CloneRows(rows), true
-				}
-				out[i][j] = column.Value(x).WithOriginal(row[j].Original())
+				set(i, j, column.Value(x).WithOriginal(row[j].Original()))
 			}
 		}
 	}

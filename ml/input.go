@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"caucus/ml/table"
 )
@@ -136,35 +135,6 @@ func (in Input) toString(v Value) any {
 		return v.String()
 	}
 	return v.Original()
-}
-
-// spellDate returns the original text of a date if that has the column's layout, and otherwise rewrites it.
-func (c *Column) spellDate(v Value) string {
-	const iso = "2006-1-2"
-	original := v.Original()
-	days, ok := c.Read(v)
-	if !ok {
-		return original
-	}
-	date := table.Date(days)
-	if t, err := time.Parse(c.Date, original); err == nil && (table.IsClock(c.Date) || t.Unix() == date.Unix()) {
-		return original
-	}
-	if strings.HasPrefix(c.Date, iso) && len(original) >= len(time.DateOnly) && original[4] == '-' {
-		return original // ISO 8601 in another precision, or with an offset
-	}
-	return c.formatDate(days)
-}
-
-// DateValue returns days since 1970 as a cell of this date column. It has the text too, since a model in Python or behind a
-// URL parses that itself.
-func (c *Column) DateValue(days float64) Value { return Number(days).WithOriginal(c.formatDate(days)) }
-
-// withLeadingZeros pads the ISO 8601 layouts. Caucus reads 2023-3-1, but most other parsers refuse it.
-var withLeadingZeros = strings.NewReplacer("2006-1-2", time.DateOnly, "2006-1", "2006-01")
-
-func (c *Column) formatDate(days float64) string {
-	return table.Date(days).Format(withLeadingZeros.Replace(c.Date))
 }
 
 // asGiven converts a value that is not missing for a model that declares no type. Only a JSON Boolean becomes a Boolean.

@@ -102,6 +102,9 @@ func (h *Host) openModelAndTest(ctx context.Context, d draft, model spec, past h
 		return d, err
 	}
 	d.addExtremes()
+	if parser, ok := d.Model.(ml.DateParser); ok {
+		d.Model = parser.WithDatesOf(d.parent.rows)
+	}
 	if err := checkID(&d, model); err != nil {
 		return d, err
 	}

@@ -81,12 +81,7 @@ func (s *Set) MeanRow(columns []ml.Column, group int) ml.Row {
 		days, _ := row[c.Column].Number()
 		row[c.Column] = ml.Number(c.Cycle.MoveTo(c.Means[group], days))
 	}
-	for j := range columns {
-		if days, ok := row[j].Number(); ok && columns[j].Date != "" {
-			row[j] = columns[j].DateValue(days)
-		}
-	}
-	return ml.WithPercentSigns(row, columns)
+	return ml.WithDateTexts(ml.WithPercentSigns(row, columns), columns)
 }
 
 // scale converts a number of column c to a feature from 0 to 1. It is 0 if c has no range, and so tells nothing.

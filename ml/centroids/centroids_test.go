@@ -123,7 +123,7 @@ func TestMeanRowSpellsDatesAsTheTableDoes(t *testing.T) {
 		s := centroids.FromDataset(table, 0, card)
 		for group := range s.Rows {
 			mean := s.MeanRow(s.ColumnsOf(card), group)[0]
-			days, _ := mean.Number()
+			days, _ := table.Columns[0].Read(mean)
 			if want := time.Unix(int64(math.Round(days*86_400)), 0).UTC().Format(layout); mean.Original() != want {
 				t.Errorf("day %v is written as %q, want %q", days, mean.Original(), want)
 			}

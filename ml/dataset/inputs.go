@@ -23,7 +23,7 @@ func (t *Dataset) Inputs() []ml.Input {
 		case t.Columns[j].Picture:
 			inputs[j].Type = ml.TypeFloat
 		case c.Form.Date != "":
-			inputs[j] = ml.Input{Type: ml.TypeString, Date: &t.Columns[j]}
+			inputs[j] = ml.Input{Type: ml.TypeString, Date: withExactLayout(t.Columns[j], c)}
 		case t.Columns[j].IsFreeText():
 			inputs[j].Type = ml.TypeString
 		default:
@@ -32,6 +32,16 @@ func (t *Dataset) Inputs() []ml.Input {
 		}
 	}
 	return inputs
+}
+
+// withExactLayout returns a date column whose layout spells dates as its cells do.
+func withExactLayout(column ml.Column, c *table.Column) *ml.Column {
+	cells := make([]string, c.Len())
+	for i := range cells {
+		cells[i] = c.Cell(i).Original()
+	}
+	column.Date = table.ExactLayout(column.Date, cells)
+	return &column
 }
 
 // originalCategories returns a column's distinct cells as the file has them, most common first, or nil for measurements.

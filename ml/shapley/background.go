@@ -149,7 +149,7 @@ func number(c *ml.Column, given ml.Value, x, u float64) ml.Value {
 	}
 	switch {
 	case c.Date != "":
-		return ml.Text(ml.Column{Date: c.Date, Typical: x}.Example())
+		return c.DateValue(x)
 	case c.Form.Percent:
 		return ml.Percent(x)
 	}

@@ -1,8 +1,10 @@
 package table
 
 import (
+	"iter"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -77,8 +79,11 @@ func DateWord(layout string) string {
 }
 
 // isMonthFirst and isDayFirst classify the ambiguous layouts, such as 1/2/2006 and 2/1/2006.
-func isMonthFirst(layout string) bool { return beginsWith(layout, "1/2", "1-2") }
-func isDayFirst(layout string) bool   { return beginsWith(layout, "2/1", "2-1", "2.1") }
+func isMonthFirst(layout string) bool { return beginsWith(layout, "1/2", "1-2", "01/", "01-") }
+
+func isDayFirst(layout string) bool {
+	return beginsWith(layout, "2/1", "2-1", "2.1", "02/", "02-", "02.")
+}
 
 func beginsWith(layout string, order ...string) bool {
 	return len(layout) >= 3 && slices.Contains(order, layout[:3]) // check the length: layout may come from another node
@@ -125,12 +130,45 @@ func (f Form) IsAmbiguousDate(cell string) bool {
 	if f.Date == "" || isDayFirst(f.Date) || isMonthFirst(f.Date) {
 		return false
 	}
-	if end := strings.IndexAny(cell, "/-"); end != 1 && end != 2 { // it begins with no month, and all layouts are slow to try
+	if _, _, ok := DayAndMonth(cell); !ok { // all layouts are slow to try
 		return false
 	}
-	a, _ := Form{Date: "1/2/2006"}.days(cell)
-	b, _ := Form{Date: "2/1/2006"}.days(cell)
+	a, _ := Form{Date: monthFirstLayout}.days(cell)
+	b, _ := Form{Date: dayFirstLayout}.days(cell)
 	return a != b
+}
+
+const monthFirstLayout, dayFirstLayout = "1/2/2006", "2/1/2006"
+
+// DayAndMonth returns the first two numbers of a date such as 04/03/2024 or 4-3-24, whose order depends on the country.
+func DayAndMonth(cell string) (first, second int, ok bool) {
+	end := strings.IndexAny(cell, "/-")
+	if end != 1 && end != 2 {
+		return 0, 0, false
+	}
+	middle, _, hasYear := strings.Cut(cell[end+1:], cell[end:end+1])
+	first, errFirst := strconv.Atoi(cell[:end])
+	second, errSecond := strconv.Atoi(middle)
+	return first, second, hasYear && errFirst == nil && errSecond == nil
+}
+
+// ForDates returns the form in which to read cells that were given for the date column f. Their order of day and month is
+// that of f, unless days over 12 show only the other one. ok is false if neither f nor the cells have an order.
+func (f Form) ForDates(cells iter.Seq[string]) (_ Form, ok bool) {
+	var areDayFirst, areMonthFirst bool
+	for cell := range cells {
+		if first, second, isDate := DayAndMonth(cell); isDate {
+			areDayFirst = areDayFirst || first > 12
+			areMonthFirst = areMonthFirst || second > 12
+		}
+	}
+	switch {
+	case areDayFirst && !areMonthFirst && !isDayFirst(f.Date):
+		f.Date = dayFirstLayout
+	case areMonthFirst && !areDayFirst && !isMonthFirst(f.Date):
+		f.Date = monthFirstLayout
+	}
+	return f, isDayFirst(f.Date) || isMonthFirst(f.Date)
 }
 
 func today() float64 { return float64(time.Now().Unix()) / secondsOfDay }

@@ -31,6 +31,7 @@ func ReadColumns(own ml.Card, names Names, header []string, rows []ml.Row) (Rows
 		r.Values = pickColumns(rows, sources)
 	}
 	r.markPercentages(own.Columns, names)
+	r.settleDates(own.Columns, names)
 	return r, nil
 }
 

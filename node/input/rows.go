@@ -28,6 +28,8 @@ type Rows struct {
 	cells  []ml.Row     // the file's raw values; see table.FormatRaw
 	forms  []table.Form // the format in which each column was parsed
 	target int          // index of the target column, which is never sent to members
+
+	settled map[int]bool // the columns that settleDates has changed
 }
 
 // spareCells limits how many missing values are added to pad sparse rows, so that a small request cannot use much memory.
@@ -43,6 +45,7 @@ func Read(own ml.Card, names Names, features []api.Features) (Rows, error) {
 	r, err := arrange(own, names, features)
 	if err == nil {
 		r.markPercentages(own.Columns, names)
+		r.settleDates(own.Columns, names)
 	}
 	return r, err
 }
@@ -203,7 +206,8 @@ func (r Rows) IsBulk() bool { return r.FromFile || r.Len() > 1 }
 // For rearranges the rows for a member's model, given its model card and column names. Absent columns get missing values.
 func (r Rows) For(member ml.Card, names Names) []ml.Row {
 	zeros := r.zeroColumns(member.Columns, names)
-	if len(zeros) == 0 && slices.Equal(names.List, r.List) && (r.cells == nil || r.matchTypes(member.Columns)) {
+	hasSameColumns := len(zeros) == 0 && slices.Equal(names.List, r.List)
+	if hasSameColumns && r.settled == nil && (r.cells == nil || r.matchTypes(member.Columns)) {
 		return member.ReadTexts(r.Values)
 	}
 	width := len(names.List)
@@ -245,8 +249,11 @@ func (r *Rows) matchTypes(columns []ml.Column) bool {
 func (r *Rows) valueFor(c *ml.Column, row, index int) ml.Value {
 	v := r.Values[row][index]
 	switch text, isText := v.Text(); {
+	case c.Text && c.TextDate == "" && r.settled[index] && v.HasOriginal():
+		return ml.Text(v.Original())
 	case len(r.cells) != len(r.Values) || index == r.target:
 	case c.Text && r.forms[index].Text:
+	case c.TextDate != "" && r.forms[index].Date != "" && !v.IsUnknown():
 	case c.Text:
 		return table.Form{Text: true}.Cell(table.FormatRaw(r.cells[row][index]))
 	case isText:

@@ -209,6 +209,9 @@ func (t *TableReader) findTarget() int {
 // parsesRawCells reports whether a file's cells should stay text, for the model's column c to parse. They should if c is a
 // text column, or if one side writes numbers in parts ("2h 50m") and the other with a single unit ("170 min").
 func parsesRawCells(c ml.Column, file table.Form) bool {
+	if c.TextDate != "" && file.Date != "" { // only the whole file shows its order of day and month
+		return false
+	}
 	return c.Text || c.Form.Notation != "" && file.Unit != "" || c.Form.Unit != "" && file.Notation != ""
 }
 
@@ -288,6 +291,7 @@ func (t *TableReader) Take(limit int) (*Chunk, error) {
 	}
 	p.cells, p.forms = p.Cells, t.forms
 	p.markPercentages(t.own.Columns, t.ownNames)
+	p.settleDates(t.own.Columns, t.ownNames)
 	return p, nil
 }
 

@@ -72,7 +72,8 @@ var rules = map[string]map[string]rule{
 		"Rows": ofAll, "Tested": ofAll, "Accuracy": ofAll, "Balanced": ofAll,
 	},
 	"ml.Column": { // a range has two digits, so its ends have more if they are far from 0, as dates are
-		"Name": name, "OneHot": name, "Date": name, "Cycles": name, "Values": common, "Unknown": common, "Hidden": ofAll, "Tells": ofAll,
+		"Name": name, "OneHot": name, "Date": name, "TextDate": name,
+		"Cycles": name, "Values": common, "Unknown": common, "Hidden": ofAll, "Tells": ofAll,
 		"Min": digits(3), "Max": digits(3), "Typical": digits(3), "Uses": never, "Filled": never, "GapCost": ofAll,
 	},
 	"api.Ensemble":         {"Method": setting, "For": setting, "Thresholds": setting, "Weights": setting, "Models": digest},

@@ -236,7 +236,7 @@ func (e *Evaluator) ownBallot(v *team.View, p ml.Prediction) (own vote.Ballot, e
 }
 
 func (e *Evaluator) tableRows(v *team.View, inTable []int) input.Rows {
-	row := func(k int) ml.Row { return e.Table.Cells(inTable[k]) }
+	row := func(k int) ml.Row { return ml.WithDateTexts(e.Table.Cells(inTable[k]), e.Table.Columns) }
 	return e.asQuestions(v, e.Table.Columns, e.Table.Constant, len(inTable), row)
 }
 

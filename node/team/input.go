@@ -18,7 +18,7 @@ func (v *View) Rows(features []api.Features) (input.Rows, error) {
 // NeedsNoConversion. It returns nil unless all voters have the same column names and types, in the same order.
 func (v *View) usualNumbers() []ml.Span {
 	usual := slices.Repeat([]ml.Span{{Low: math.Inf(-1), High: math.Inf(1)}}, len(v.Schema.Columns))
-	alike := func(a, b ml.Column) bool { return a.Name == b.Name && a.Text == b.Text }
+	alike := func(a, b ml.Column) bool { return a.Name == b.Name && a.Text == b.Text && a.TextDate == b.TextDate }
 	for _, m := range v.Voters {
 		if m.Profile == nil {
 			continue

@@ -11,6 +11,7 @@ from sklearn.linear_model import Ridge
 from sklearn.pipeline import make_pipeline
 from sklearn.preprocessing import FunctionTransformer
 
+import caucus
 from caucus._child import program
 
 FIRST_DAY = datetime.date(2021, 1, 1)
@@ -51,3 +52,26 @@ def test_the_made_up_dates_of_a_teammate_are_readable(share, kind):
         finally:
             ana.terminate()
     assert all(isinstance(day, kind) and datetime.date.fromisoformat(str(day)) for day in asked)
+
+
+@pytest.mark.parametrize("layout", ["%m/%d/%Y", "%Y-%m-%d %H:%M:%S.%f", None])
+def test_notebooks_with_other_date_formats_read_the_same_day(share, layout):
+    def start(name, layout, **settings):
+        def numbers(X):
+            days = pd.to_datetime(X["day"], format=layout) - pd.Timestamp(FIRST_DAY)
+            return X.assign(day=days.dt.days)
+
+        X = written(sales(len(name)), layout)
+        y = X.pop("price")
+        model = make_pipeline(FunctionTransformer(numbers), Ridge()).fit(X, y)
+        return model, share(model, X, y, name=name, **settings)
+
+    def written(table, layout):
+        days = pd.to_datetime(table["day"])
+        return table.assign(day=days.dt.strftime(layout) if layout else days)
+
+    _, ana = start("ana", "%d/%m/%Y")
+    model, _ = start("bo", layout, join=ana.join_link)
+    rows = pd.DataFrame({"day": ["2021-03-10", "2022-11-02"], "size": 0.0})
+    votes = caucus.Regressor(ana, quorum=2).votes(written(rows, "%d/%m/%Y"))
+    np.testing.assert_allclose(votes["bo"], model.predict(written(rows, layout)))

@@ -164,11 +164,16 @@ def test_another_training_table_with_the_same_ids_is_not_joined(share: Share) ->
     assert "Your ids mean other rows" in ask(ana, TEST)[1]
 
 
-@pytest.mark.parametrize("habit, column", [(parse_dates, "sold"), (fill_gaps, "age")])
-def test_without_id_a_note_names_the_column(share: Share, habit: Habit, column: str) -> None:
-    mail(share, habit, id="Id")
+def test_without_id_a_note_names_the_column(share: Share) -> None:
+    mail(share, fill_gaps, id="Id")
     notes = ask(start(share, "ana", TRAIN, with_="bo.caucus")[0], TEST)[1]
-    assert f"The column {column} differs" in notes and 'id="COLUMN"' in notes
+    assert "The column age differs" in notes and 'id="COLUMN"' in notes
+
+
+def test_without_id_rows_with_parsed_dates_are_found(share: Share) -> None:
+    expected = mail(share, parse_dates, id="Id")
+    ana, _ = start(share, "ana", TRAIN, with_="bo.caucus")
+    numpy.testing.assert_allclose(caucus.Regressor(ana).votes(TEST)["bo"], expected)
 
 
 def test_an_id_is_looked_up_only_with_the_password(share: Share) -> None:

@@ -48,8 +48,9 @@ type Model struct {
 }
 
 var (
-	_ ml.External = (*Model)(nil)
-	_ ml.Nameless = (*Model)(nil)
+	_ ml.DateParser = (*Model)(nil)
+	_ ml.External   = (*Model)(nil)
+	_ ml.Nameless   = (*Model)(nil)
 )
 
 type card struct {
@@ -81,6 +82,13 @@ func (m *Model) Card() ml.Card { return m.card.Card }
 func (m *Model) WithExtremesOf(table ml.Card) ml.Model {
 	described := *m
 	described.card.Card = m.card.WithExtremesOf(table)
+	return &described
+}
+
+// WithDatesOf implements ml.DateParser.
+func (m *Model) WithDatesOf(rows []ml.Row) ml.Model {
+	described := *m
+	described.card.Card = m.card.WithDatesOf(rows)
 	return &described
 }
 

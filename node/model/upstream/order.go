@@ -235,6 +235,9 @@ func syntheticRows(mate Teammate, n int) []ml.Row {
 				continue
 			}
 			x, ok := rows[i][j].Number()
+			if c.Date != "" {
+				x, ok = c.Read(rows[i][j])
+			}
 			step := random.Float64() * random.Float64() / 2
 			if !ok {
 				x, step = c.Typical, 2*step
