@@ -31,13 +31,18 @@ type spec struct {
 	isPreview bool                // only a privacy report is made, and nothing is saved
 	running   *plan               // the plan whose model is reused, if any
 
-	agreedColumns []string // see settings.Scope.Columns
+	scopes        settings.Scopes // of the consents
+	agreedColumns []string        // see settings.Scope.Columns
 
 	unanswered time.Duration // how long followTeam has waited in vain
 }
 
 func specOf(d resume.Decision) spec {
-	return spec{Spec: loader.Spec{Settings: d.Settings, Optional: d.Optional, TeamAs: d.Last.As}, given: d.Change.Given()}
+	return spec{
+		Spec:   loader.Spec{Settings: d.Settings, Optional: d.Optional, TeamAs: d.Last.As},
+		given:  d.Change.Given(),
+		scopes: d.Record.Scopes(),
+	}
 }
 
 // hasDialog reports whether the user is changing the test in the web UI, where a question does not stop the node.

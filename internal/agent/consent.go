@@ -8,6 +8,7 @@ import (
 	"caucus/internal/agent/loader"
 	"caucus/internal/agent/resume"
 	"caucus/internal/settings"
+	"caucus/ml"
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
 )
@@ -15,23 +16,38 @@ import (
 // A consent is for one task and one team; see settings.Scope. The task is known before the node starts. The team may
 // change at any time, so the node checks each message against its audience, and the runner then turns the setting off.
 
-// withoutOtherTasks returns d without the consents that were given for another task, and the notes that say so.
-func withoutOtherTasks(d resume.Decision, task settings.Task) (resume.Decision, []string) {
+// lapseForTask returns the change that turns off the consents that were given for another task, and its notes.
+func lapseForTask(scopes settings.Scopes, now settings.Settings, task settings.Task) (settings.Settings, []string) {
 	fits := func(s settings.Scope) bool { return !s.Task.Differs(task) }
-	off, notes := d.Record.Scopes().Lapse(d.Settings, "target or table", fits)
+	return scopes.Lapse(now, "target or table", fits)
+}
+
+// withoutOtherTasks applies lapseForTask to d.
+func withoutOtherTasks(d resume.Decision, task settings.Task) (resume.Decision, []string) {
+	off, notes := lapseForTask(d.Record.Scopes(), d.Settings, task)
 	d.Settings = d.Settings.Merge(off)
 	d.Record = d.Record.Ending(off)
 	d.Stored = d.Record.Stored
 	return d, notes
 }
 
-// checkTestTask is withoutOtherTasks before the model is trained, since a hidden test decides on which rows.
-func (h *runner) checkTestTask(d resume.Decision) resume.Decision {
-	scopes := d.Record.Scopes()
-	if scopes[settings.HandOut].Task.Target == "" && scopes[settings.Test].Task.Target == "" {
+// forModel applies lapseForTask to s as soon as the model is known, so that a lapsed test is never opened. finishPlan
+// saves and reports the change.
+func (s spec) forModel(card ml.Card) spec {
+	off, _ := lapseForTask(s.scopes, s.Settings, settings.TaskOf(card))
+	if !s.HandOut { // otherwise the table is split already; see checkHandOutTask
+		s.Settings = s.Merge(off)
+	}
+	return s
+}
+
+// checkHandOutTask is withoutOtherTasks before the model is trained, since --hand-out decides on which rows.
+func (h *runner) checkHandOutTask(d resume.Decision) resume.Decision {
+	if !d.Settings.HandOut {
 		return d
 	}
-	if d.Settings.Data == "" && d.Settings.HasFlowers() { // a handed-out table may take Iris's place, so finishPlan decides
+	scopes := d.Record.Scopes()
+	if scopes[settings.HandOut].Task.Target == "" && scopes[settings.Test].Task.Target == "" {
 		return d
 	}
 	task := resume.TaskReader(h.Terminal, loader.LoadModel)(d.Settings, d.Last.TeamTargets())

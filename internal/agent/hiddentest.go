@@ -52,8 +52,8 @@ func (h *Host) readHistory(folder *state.Folder, model spec) (past history, err 
 // or about to join one. If the user must first confirm a change to the competition, the error is a
 // *hiddentest.ConfirmationError. The next step is applyExportPolicy.
 func (h *Host) openModelAndTest(ctx context.Context, d draft, model spec, past history, joins bool) (_ draft, err error) {
-	if model.NewContest && !model.HandOut && model.Test == "" {
-		return d, terminal.UsageError("a new competition needs a test set. %w", advice.AddTest)
+	if err := checkNewContest(model); err != nil {
+		return d, err
 	}
 	testSettings := hiddentest.Settings{HandOutTyped: model.given.HandOut, NewContest: model.NewContest, Dropped: slices.Concat(past.settings.Drop, model.Drop), HasLent: past.lent}
 	var dropped []string // the dropped columns, spelled as in the original table
@@ -108,11 +108,22 @@ func (h *Host) openModelAndTest(ctx context.Context, d draft, model spec, past h
 	if err := checkID(&d, model); err != nil {
 		return d, err
 	}
+	model = model.forModel(d.Model.Card())
+	if err := checkNewContest(model); err != nil { // its test may have lapsed
+		return d, err
+	}
 	if err := h.addTest(ctx, &d, model, past.state, testSettings); err != nil {
 		return d, err
 	}
 	err = h.addExportPolicy(ctx, &d, model, past)
 	return d, err
+}
+
+func checkNewContest(model spec) error {
+	if model.NewContest && !model.HandOut && model.Test == "" {
+		return terminal.UsageError("a new competition needs a test set. %w", advice.AddTest)
+	}
+	return nil
 }
 
 // addTest prepares the hidden test of d, if it has one, and updates the competition's state.
@@ -260,7 +271,7 @@ func (h *Host) showContest(c hiddentest.Config, here bool) {
 	if c.Test == nil {
 		return
 	}
-	if h.Terminal.Notes(c.Test.Notes); c.Offered != nil {
+	if c.Offered != nil {
 		h.Terminal.Say("Note: rows leave this machine. Anyone with your join link gets %s of your table, with their labels", ml.CountRows(c.Offered.Rows))
 		h.Terminal.Say("Note: they get these columns, including any that your model does not use: %s. %s",
 			strings.Join(c.Offered.Columns[:min(50, len(c.Offered.Columns))], ", "), advice.WithholdColumn)

@@ -56,7 +56,7 @@ func (p *plan) keep(n note.Note, strip func(string) string) {
 func (p *plan) mayLapse() bool {
 	audience := audienceOf(p.Record.Scopes())
 	followsLinks := p.Change.FrontEnd != settings.API || p.Change.Typed.Has(settings.Join) // a running node keeps its links
-	return followsLinks && len(p.config.Join) > 0 && len(audience.Lend)+len(audience.SendRows) > 0
+	return followsLinks && len(p.config.Join) > 0 && len(audience.Lend)+len(audience.SendRows)+len(audience.HandOut) > 0
 }
 
 func (p *plan) hasFlowers() bool { return p.Settings.HasFlowers() && p.config.HiddenTest.Taken == nil }
@@ -97,7 +97,7 @@ func (h *runner) newPlan(d resume.Decision) (*plan, *Host) {
 
 // makePlan loads or trains the model, and prepares the node's configuration. digests are those of its files.
 func (h *runner) makePlan(ctx context.Context, d resume.Decision, digests loader.Digests) (*plan, error) {
-	d = h.checkTestTask(d)
+	d = h.checkHandOutTask(d)
 	p, out := h.newPlan(d)
 	aboutSettings := len(p.printed)
 	config, err := h.configOf(d)
@@ -131,7 +131,9 @@ func (h *runner) finishPlan(ctx context.Context, p *plan, out *Host, own draft, 
 		return err
 	}
 	out.note(&own, own.fewCentroidsNote(wanted.Groups)...)
-	out.showContest(own.HiddenTest, own.Here)
+	if test := own.HiddenTest.Test; test != nil {
+		out.Terminal.Notes(test.Notes)
+	}
 	p.config = h.assemble(own, p.Settings)
 	p.Record = p.Record.WithScopes(p.Record.Scopes().ForColumns(p.config.SentColumns()))
 	digests := p.loaded.digests

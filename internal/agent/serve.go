@@ -106,6 +106,7 @@ func (h *Host) serve(ctx context.Context, c Command, given node.Config) error {
 
 // showConsents tells the user whether teammates get rows or a copy of the model.
 func (h *Host) showConsents(config node.Config) {
+	h.showContest(config.HiddenTest, config.Here)
 	couldLend := ml.IsBuiltIn(config.Model) && ml.PropertiesOf(config.Model).Lendable
 	switch {
 	case config.NotLent != nil:

@@ -51,7 +51,7 @@ type Config struct {
 	Gate    *Gate    // holds back the table and the test's rows until State is saved to disk
 	Edits   string   // see Impact.Edits
 
-	MayHandOut func() bool // reports whether Offered is meant for the node's current team; nil means yes
+	MayHandOut func() bool // reports whether Offered and Test are meant for the node's current team; nil means yes
 }
 
 // A Contest runs this node's part in a Kaggle-style competition, as the hidden test's owner (the organiser) or as a participant.
@@ -94,6 +94,7 @@ func Start(s *server.Server, config Config) (*Contest, error) {
 	}
 	if c.Test != nil {
 		c.scorekeeper = newScorekeeper(t, c.Test, c.dir, s.Here)
+		c.scorekeeper.isActive = c.isTestActive
 		t.Cluster.Handle(topicScore, c.scorekeeper.handleScore)
 	}
 	routes{s, c}.add()
@@ -120,6 +121,20 @@ func (c *Contest) StartMeasuring() {
 		}
 	})
 }
+
+// isTestActive reports whether the leaderboard may change. It may not if the node has left the team of its test, or is
+// still joining the team whose table it is trained on.
+func (c *Contest) isTestActive() bool {
+	if members := c.team.Cluster; c.Taken != nil && members.Joining().IsPending {
+		if !members.IsKnownMember(c.Taken.Keeper) || !sharesToken(members, c.Taken.Keeper) {
+			return false
+		}
+	}
+	return c.MayHandOut == nil || c.MayHandOut()
+}
+
+// sharesToken is false for an inviter whose token this node has not taken yet.
+func sharesToken(c *cluster.Cluster, id identity.ID) bool { return c.IsTeammate(id, c.TeamTag()) }
 
 // organiserOf returns the member that runs the team's competition, or nil. If several own a hidden test, it prefers the one that
 // supplied this node's training table, then one that hands out a table, then the first one seen.

@@ -59,6 +59,7 @@ type scorekeeper struct {
 	file      string // path of the results file, relative to the state directory
 	localOnly bool
 	saved     chan struct{} // tells updateReferences that the results have changed
+	isActive  func() bool   // see Contest.isTestActive
 
 	mu         sync.Mutex
 	isOpen     bool
@@ -173,7 +174,10 @@ func (k *scorekeeper) measure(ctx context.Context, v *team.View, m *team.Member)
 	if whyNot == "" {
 		now.Predictions, predicted, r, err = k.ask(ctx, v, by)
 	}
-	if same := k.team.Refresh().Member(m.ID); err != nil || same == nil || same.Version != m.Version { // failed, or m changed meanwhile
+	same := k.team.Refresh().Member(m.ID)
+	hasChanged := same == nil || same.Version != m.Version
+	counts := sharesToken(k.team.Cluster, m.ID) && k.isActive()
+	if err != nil || hasChanged || !counts {
 		now.Predictions, r = nil, result{Reason: "it has not responded yet"}
 		time.AfterFunc(retryDelay, func() { k.forgetFailure(m.ID) })
 	}
@@ -187,7 +191,9 @@ func (k *scorekeeper) measure(ctx context.Context, v *team.View, m *team.Member)
 	k.mu.Lock()
 	k.replies[m.ID] = now
 	delete(k.busy, m.ID)
-	k.recordResult(m, r, predicted, now.Predictions != nil)
+	if counts {
+		k.recordResult(m, r, predicted, now.Predictions != nil)
+	}
 	k.mu.Unlock()
 	k.team.Update(func(f *team.Facts) {
 		if now.Predictions != nil {

@@ -124,7 +124,7 @@ func (k *scorekeeper) updateReferences(ctx context.Context) {
 		counted, key := k.contributors()
 		last := k.references
 		k.mu.Unlock()
-		if key == last.key {
+		if key == last.key || !k.isActive() {
 			continue
 		}
 		r, isKnown := measured[key.models]
@@ -182,5 +182,5 @@ func (c *Contest) IsLeaderboardReady(v *team.View) bool {
 	c.scorekeeper.mu.Lock()
 	defer c.scorekeeper.mu.Unlock()
 	_, key := c.scorekeeper.contributors()
-	return key == c.scorekeeper.references.key
+	return key == c.scorekeeper.references.key || !c.isTestActive()
 }

@@ -330,6 +330,9 @@ func (k *scorekeeper) followToken(hasRemoved bool) {
 	if now != k.teams[0] {
 		k.teams = [2]teamID{now, k.teams[0]}
 	}
+	if !k.isActive() {
+		return
+	}
 	isSame, hasChanged := map[teamID]bool{k.teams[1]: hasRemoved}, false
 	for id, r := range k.results {
 		isSame[r.Team] = isSame[r.Team] || r.Team != now && k.team.Cluster.IsKnownMember(id)
