@@ -5,14 +5,14 @@ package agent_test
 import (
 	"fmt"
 	"net/http"
-	"net/http/httputil"
-	"net/url"
 	"reflect"
 	"strings"
 	"testing"
 	"time"
 
+	"caucus/node/addon/hiddentest"
 	"caucus/node/api"
+	"caucus/tests/proxy"
 	"caucus/tests/simulation"
 )
 
@@ -67,11 +67,8 @@ func TestLeaderboardIsUnchangedWhenItsOwnerChangesTeam(t *testing.T) {
 		},
 		"a join that stays pending after the download": func(ana, ugo *person) {
 			link := ugo.link()
-			target, _ := url.Parse(link.URL)
-			proxy := httputil.NewSingleHostReverseProxy(target)
-			proxy.Transport = ugo.Browser.Client().Transport
 			onlyTable := http.NewServeMux()
-			onlyTable.Handle("/hand-out", proxy)
+			onlyTable.Handle("/hand-out", proxy.To(link.URL, ugo.Browser.Client().Transport))
 			ugo.Start().Serve(":8000", onlyTable)
 			link.URL = fmt.Sprintf("http://%s:8000", ugo.Address())
 			ana.serve("--join", link.String(), "--nearby=false").shows("table that ugo has handed out")
@@ -133,4 +130,26 @@ func TestSavedTestEndsWithTheHandedOutTask(t *testing.T) {
 			ana.serve().want(200, `"test":""`, "GET /settings", "")
 		})
 	}
+}
+
+// Only the trained model shows that the task has changed: the table still has the old feature.
+func TestLapsedHandOutServesNoTable(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		teacher, cy := newPerson(t, "teacher"), newPerson(t, "cy")
+		teacher.serve(teacher.write("plants.csv", plants(1)), "--drop=grower", "--model=bayes", "--hand-out", "--ignore=water")
+		handedOut := func() int {
+			table, err := hiddentest.FetchHandOut(t.Context(), cy.Browser.Machine, teacher.link())
+			if err != nil {
+				return 0
+			}
+			return len(table.CSV)
+		}
+		if handedOut() == 0 {
+			t.Fatal("the table is not handed out at first")
+		}
+		teacher.serve("--ignore=height").shows(`the setting "hand-out" was for another target or table`)
+		if size := handedOut(); size > 0 {
+			t.Errorf("the setting is off, but the link gives %d bytes of the table", size)
+		}
+	})
 }

@@ -110,6 +110,11 @@ func (h *runner) makePlan(ctx context.Context, d resume.Decision, digests loader
 	if err != nil {
 		return nil, err
 	}
+	rest, notes := withoutOtherTasks(d, settings.TaskOf(own.Model.Card()))
+	if d.Settings.HandOut && !rest.Settings.HandOut { // own still offers the table, so start again
+		rest.Notes = append(rest.Notes, notes...)
+		return h.makePlan(ctx, rest, digests)
+	}
 	p.loaded = loaded{draft: own, digests: digests, printed: p.printed[aboutSettings:], hints: p.hints, advice: p.advice}
 	return p, h.finishPlan(ctx, p, out, own, wanted)
 }

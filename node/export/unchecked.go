@@ -15,7 +15,7 @@ import (
 // Caucus has trained the model on the rows that this node hands out.
 func (r *Request) uncheckedTests() (warnings []string) {
 	const text = "the model could not be checked against the hidden test of your node %s, " +
-		"because Caucus did not train it on handed-out rows. " +
+		"because Caucus did not train it on rows that this node hands out. " +
 		"If it is trained on test rows, what you lend or export can reveal their labels"
 	for _, n := range r.Nodes() {
 		contest, err := r.stateOf(n)
