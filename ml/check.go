@@ -108,7 +108,7 @@ func (c *Checker) Check(v Value) string {
 	}
 	if c.Text {
 		mayLackCategories := len(c.Values) == MaxCategories || c.Hidden > 0
-		if mayLackCategories || slices.Contains(c.Values, v.String()) {
+		if mayLackCategories || slices.Contains(c.Values, v.String()) || c.listsDate(v) {
 			return ""
 		}
 		if c.encoder == nil {

@@ -33,7 +33,7 @@ func WithDateTexts(row Row, columns []Column) Row {
 // DateForm returns the form of the column's dates, whether its model gets them as numbers or as text. The form has no Date
 // if the column has no dates.
 func (c *Column) DateForm() table.Form {
-	return table.Form{Date: cmp.Or(c.Date, c.TextDate), Past: c.Form.Past}
+	return table.Form{Date: cmp.Or(c.Date, c.TextDate), Past: c.Form.Past, IsOrderGuessed: c.Form.IsOrderGuessed}
 }
 
 // spellDate returns v as this date column writes it. What is no date stays as it was given.
@@ -56,6 +56,14 @@ func (c *Column) dateAsText(v Value) (_ Value, ok bool) {
 	return Text(table.SpellDate(c.TextDate, days, v.Original())), true
 }
 
+// listsDate reports whether a text column has a category for v as it was written, or as the column would write that date.
+func (c *Column) listsDate(v Value) bool {
+	if c.TextDate != "" {
+		v, _ = c.dateAsText(v)
+	}
+	return slices.Contains(c.Values, v.Original())
+}
+
 // WithDatesOf returns c with the TextDate of each text column in which its training rows have dates.
 func (c Card) WithDatesOf(rows []Row) Card {
 	c.Columns = slices.Clone(c.Columns)
@@ -67,7 +75,9 @@ func (c Card) WithDatesOf(rows []Row) Card {
 		for i, row := range rows {
 			cells[i] = row.At(j).String()
 		}
-		c.Columns[j].TextDate = table.InferDateLayout(cells)
+		form := table.InferDateForm(cells)
+		c.Columns[j].TextDate = form.Date
+		c.Columns[j].Form.Past = form.Past
 	}
 	return c
 }

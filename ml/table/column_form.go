@@ -126,7 +126,9 @@ func areRanges(cells []string) bool {
 func (e *evidence) dateForm() (f Form, sure bool) {
 	best := e.candidates[0]
 	sure = true
-	if i := slices.IndexFunc(e.candidates, func(o dateCandidate) bool { return isDayFirst(o.layout) }); i > 0 && isMonthFirst(best.layout) {
+	i := slices.IndexFunc(e.candidates, func(o dateCandidate) bool { return isDayFirst(o.layout) })
+	bothFit := i > 0 && isMonthFirst(best.layout)
+	if bothFit {
 		o := e.candidates[i]
 		sure = e.dates > 5 && (best.inOrder() != o.inOrder() || best.inOrder() && max(best.step, o.step) > 3*min(best.step, o.step))
 		if sure && (!best.inOrder() || o.inOrder() && o.step < best.step) {
@@ -134,7 +136,7 @@ func (e *evidence) dateForm() (f Form, sure bool) {
 		}
 	}
 	births := best.high > today()+10*365 || best.high > today() && best.high > best.low+40*365
-	return Form{Date: best.layout, Past: births && !strings.Contains(best.layout, "2006")}, sure
+	return Form{Date: best.layout, Past: births && !strings.Contains(best.layout, "2006"), IsOrderGuessed: bothFit}, sure
 }
 
 func (o dateCandidate) inOrder() bool { return o.rising || o.falling }

@@ -9,10 +9,12 @@ import (
 // InferForms sets each column's Form, and returns notes for the user. An ambiguous decimal mark or date order follows the
 // majority of the other columns. separator is that of the file's cells.
 func InferForms(columns []*Column, separator rune) []string {
-	commas, dayFirst := 0, 0 // each unambiguous column votes: +1 for decimal commas or day-first dates, -1 for the opposite
+	commas, dayFirst := 0, 0        // each unambiguous column votes: +1 for decimal commas or day-first dates, -1 for the opposite
+	isShown := map[DateOrder]bool{} // by days over 12
 	for _, c := range columns {
 		form, sure := c.evidence.form()
 		c.Form, c.unsure = form, !sure
+		isShown[form.KnownOrder()] = true
 		switch {
 		case !sure:
 		case form.Comma:
@@ -35,6 +37,9 @@ func InferForms(columns []*Column, separator rune) []string {
 		}
 		if order := cmp.Or(dayFirst, max(0, commas)); c.unsure && c.Form.Date != "" && order != 0 {
 			c.Form.Date, c.unsure = c.evidence.dateLayout(order > 0), false
+		}
+		if isShown[c.Form.Order()] && isShown[DayFirst] != isShown[MonthFirst] {
+			c.Form.IsOrderGuessed = false
 		}
 		c.notes(&notes)
 	}

@@ -152,9 +152,40 @@ func DayAndMonth(cell string) (first, second int, ok bool) {
 	return first, second, hasYear && errFirst == nil && errSecond == nil
 }
 
-// ForDates returns the form in which to read cells that were given for the date column f. Their order of day and month is
-// that of f, unless days over 12 show only the other one. ok is false if neither f nor the cells have an order.
-func (f Form) ForDates(cells iter.Seq[string]) (_ Form, ok bool) {
+// A DateOrder says whether a date such as 04/03/2024 begins with its day or with its month.
+type DateOrder int
+
+// The orders. ISO dates, months without a day, and months with a name have none.
+const (
+	NoOrder DateOrder = iota
+	DayFirst
+	MonthFirst
+)
+
+// Order returns the order in which f reads dates, even if that is a guess.
+func (f Form) Order() DateOrder {
+	switch {
+	case strings.Contains(f.Date, "Jan"), strings.HasSuffix(f.Date, "1/2006") && !isDayFirst(f.Date): // 02-Jan-06, 1/2006
+		return NoOrder
+	case isDayFirst(f.Date):
+		return DayFirst
+	case isMonthFirst(f.Date):
+		return MonthFirst
+	}
+	return NoOrder
+}
+
+// KnownOrder is like Order, but returns NoOrder for a guess.
+func (f Form) KnownOrder() DateOrder {
+	if f.IsOrderGuessed {
+		return NoOrder
+	}
+	return f.Order()
+}
+
+// ForDates returns the form in which to read cells that were given for the date column f. Their order is that of f, unless
+// days over 12 show only the other one.
+func (f Form) ForDates(cells iter.Seq[string]) Form {
 	var areDayFirst, areMonthFirst bool
 	for cell := range cells {
 		if first, second, isDate := DayAndMonth(cell); isDate {
@@ -163,12 +194,12 @@ func (f Form) ForDates(cells iter.Seq[string]) (_ Form, ok bool) {
 		}
 	}
 	switch {
-	case areDayFirst && !areMonthFirst && !isDayFirst(f.Date):
-		f.Date = dayFirstLayout
-	case areMonthFirst && !areDayFirst && !isMonthFirst(f.Date):
-		f.Date = monthFirstLayout
+	case areDayFirst && !areMonthFirst && f.KnownOrder() != DayFirst:
+		return Form{Date: dayFirstLayout, Past: f.Past}
+	case areMonthFirst && !areDayFirst && f.KnownOrder() != MonthFirst:
+		return Form{Date: monthFirstLayout, Past: f.Past}
 	}
-	return f, isDayFirst(f.Date) || isMonthFirst(f.Date)
+	return f
 }
 
 func today() float64 { return float64(time.Now().Unix()) / secondsOfDay }

@@ -54,26 +54,27 @@ func ExactLayout(layout string, cells []string) string {
 	return layout
 }
 
-// InferDateLayout returns the ExactLayout of a column of dates. It returns "" for any other column, and for dates that have
-// several layouts, or leave the order of day and month open.
-func InferDateLayout(cells []string) string {
+// InferDateForm returns the form of a column of dates, with their ExactLayout. It returns the zero Form for any other column,
+// and for dates that have several layouts, or leave the order of day and month open.
+func InferDateForm(cells []string) Form {
 	var e evidence
 	for _, cell := range cells {
 		e.see(strings.TrimSpace(cell))
 	}
-	form, sure := e.form()
-	if form.Date == "" || IsClock(form.Date) || !sure {
-		return ""
+	form, _ := e.form()
+	if form.Date == "" || IsClock(form.Date) || form.IsOrderGuessed {
+		return Form{}
 	}
 	for _, cell := range cells {
 		if _, fits := parseDate(form.Date, cell); fits {
 			continue
 		}
 		if _, isDate := form.days(strings.TrimSpace(cell)); isDate {
-			return ""
+			return Form{}
 		}
 	}
-	return ExactLayout(form.Date, cells)
+	form.Date = ExactLayout(form.Date, cells)
+	return form
 }
 
 // withISOZeros pads the ISO 8601 layouts. Caucus reads 2023-3-1, but most other parsers refuse it.

@@ -16,7 +16,7 @@ func (r *Rows) settleDates(own []ml.Column, names Names) {
 			continue
 		}
 		for _, index := range r.Sources(own[j].Name, names) {
-			if form, hasOrder := ownForm.ForDates(r.textsIn(index)); hasOrder {
+			if form := ownForm.ForDates(r.textsIn(index)); form.KnownOrder() != table.NoOrder {
 				r.settleColumn(index, form)
 			}
 		}
@@ -37,6 +37,15 @@ func (r *Rows) settleColumn(index int, form table.Form) {
 		r.settled[index] = true
 		r.Values[i][index] = form.Read(text).WithOriginal(given.Original())
 	}
+}
+
+// needsCellAsWritten reports whether a member's column should get the dates in a column of r as they were written, and
+// not as they were read. That holds where an order of day and month is a guess: equal spellings are then the best evidence.
+func (r *Rows) needsCellAsWritten(c *ml.Column, index int) bool {
+	if r.settled[index] {
+		return c.Form.IsOrderGuessed || c.Text && c.TextDate == ""
+	}
+	return index < len(r.forms) && r.forms[index].IsOrderGuessed && c.DateForm().Order() != table.NoOrder
 }
 
 // textsIn yields the parsed text of each value in a column, which is empty for a number.

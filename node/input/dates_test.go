@@ -42,16 +42,20 @@ var frontEnds = map[string]func(own ml.Card, cells []string) (input.Rows, error)
 		return input.ReadColumns(own, input.NamesOf(own.Columns), []string{"day"}, rows)
 	},
 	"file": func(own ml.Card, cells []string) (input.Rows, error) {
-		file, err := input.Open(own, "day\n"+strings.Join(cells, "\n"), nil)
-		if err != nil {
-			return input.Rows{}, err
-		}
-		chunk, err := file.Next()
-		if err != nil {
-			return input.Rows{}, err
-		}
-		return chunk.Rows, nil
+		return readFile(own, "day\n"+strings.Join(cells, "\n"))
 	},
+}
+
+func readFile(own ml.Card, text string) (input.Rows, error) {
+	file, err := input.Open(own, text, nil)
+	if err != nil {
+		return input.Rows{}, err
+	}
+	chunk, err := file.Next()
+	if err != nil {
+		return input.Rows{}, err
+	}
+	return chunk.Rows, nil
 }
 
 // received returns the first date as a member's model gets it: a notebook's text, or the day that a built-in model reads.
@@ -65,6 +69,66 @@ func received(asked input.Rows, member ml.Column) string {
 	return member.DateValue(days).String()
 }
 
+// monthsFromMarch would also be consecutive days of April.
+var monthsFromMarch = []string{"04/03/2022", "04/04/2022", "04/05/2022", "04/06/2022", "04/07/2022", "04/08/2022", "04/09/2022"}
+
+func TestGuessedOrderIsNotImposed(t *testing.T) {
+	guess := builtIn("1/2/2006")
+	guess.Form.IsOrderGuessed = true
+	dayFirst := builtIn("2/1/2006")
+	for name, c := range map[string]struct {
+		own, member ml.Column
+		want        string
+	}{
+		"by the asker's table":    {guess, dayFirst, "2022-03-04"},
+		"by the asker's notebook": {notebook(monthsFromMarch...), dayFirst, "2022-03-04"},
+		"by the rows":             {builtIn("2006-1-2"), dayFirst, "2022-03-04"},
+		"by the rows, on text":    {builtIn("2006-1-2"), notebook("25/06/2021"), "04/03/2022"},
+		"on a notebook":           {dayFirst, notebook(monthsFromMarch...), "04/03/2022"},
+		"on a built-in model":     {dayFirst, guess, "2022-04-03"}, // as it has read its training rows
+	} {
+		for frontEnd, read := range frontEnds {
+			t.Run(name+"/"+frontEnd, func(t *testing.T) {
+				asked, err := read(cardWith(c.own), monthsFromMarch)
+				if err != nil {
+					t.Fatal(err)
+				}
+				if got := received(asked, c.member); got != c.want {
+					t.Errorf("the member gets %q, want %q", got, c.want)
+				}
+			})
+		}
+	}
+}
+
+func TestAnotherColumnOfTheFileShowsItsOrder(t *testing.T) {
+	own := builtIn("2/1/2006")
+	asked, err := readFile(cardWith(own), "day,shipped\n03/04/2022,12/25/2022")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := received(asked, own); got != "2022-03-04" {
+		t.Errorf("the node reads %s", got)
+	}
+}
+
+func TestListedDateIsNoUnknownCategory(t *testing.T) {
+	own := notebook("25/03/2022", "04/03/2022")
+	own.Values = []string{"25/03/2022", "04/03/2022"}
+	for frontEnd, read := range frontEnds {
+		for cell, isKnown := range map[string]bool{"25/03/2022": true, "04/03/2022": true, "2022-03-04": true, "26/03/2022": false} {
+			asked, err := read(cardWith(own), []string{cell})
+			if err != nil {
+				t.Fatal(err)
+			}
+			checker := ml.Checker{Column: &own}
+			if warning := checker.Check(asked.Values[0][0]); (warning == "") != isKnown {
+				t.Errorf("%s, %s: the warning is %q", frontEnd, cell, warning)
+			}
+		}
+	}
+}
+
 func TestAllMembersReadTheAskersDay(t *testing.T) {
 	questions := map[string]struct {
 		own   ml.Column
@@ -74,6 +138,8 @@ func TestAllMembersReadTheAskersDay(t *testing.T) {
 		"month first":              {builtIn("1/2/2006"), []string{"3/4/2022"}},
 		"dashes and a short year":  {builtIn("2-1-06"), []string{"04-03-22"}},
 		"dots and a short year":    {builtIn("2.1.06"), []string{"04.03.22"}},
+		"twelve months in order":   {builtIn("2/1/2006"), monthsFromMarch},
+		"the same at a notebook":   {notebook("25/06/2021"), monthsFromMarch},
 		"ISO":                      {builtIn("2006-1-2"), []string{"2022-03-04"}},
 		"a day-first notebook":     {notebook("25/06/2021", "01/02/2021"), []string{"04/03/2022"}},
 		"a month-first notebook":   {notebook("6/25/2021", "2/1/2021"), []string{"3/4/2022"}},
@@ -156,6 +222,16 @@ func TestMadeUpDatesAreSpelledAsTheNotebooksOwn(t *testing.T) {
 		if got := received(asked, notebook(c.example)); got != c.want {
 			t.Errorf("a notebook with %s gets %q, want %q", c.example, got, c.want)
 		}
+	}
+}
+
+func TestNotebooksBirthdaysAreInThePast(t *testing.T) {
+	asked, err := frontEnds["JSON"](cardWith(notebook("25/06/62", "13/01/99", "01/02/01")), []string{"04/03/68"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := received(asked, builtIn("2006-1-2")); got != "1968-03-04" {
+		t.Errorf("the teammate reads %s", got)
 	}
 }
 

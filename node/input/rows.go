@@ -249,7 +249,7 @@ func (r *Rows) matchTypes(columns []ml.Column) bool {
 func (r *Rows) valueFor(c *ml.Column, row, index int) ml.Value {
 	v := r.Values[row][index]
 	switch text, isText := v.Text(); {
-	case c.Text && c.TextDate == "" && r.settled[index] && v.HasOriginal():
+	case isText && v.HasOriginal() && r.needsCellAsWritten(c, index):
 		return ml.Text(v.Original())
 	case len(r.cells) != len(r.Values) || index == r.target:
 	case c.Text && r.forms[index].Text:

@@ -207,10 +207,15 @@ func (t *TableReader) findTarget() int {
 }
 
 // parsesRawCells reports whether a file's cells should stay text, for the model's column c to parse. They should if c is a
-// text column, or if one side writes numbers in parts ("2h 50m") and the other with a single unit ("170 min").
+// text column, or if one side writes numbers in parts ("2h 50m") and the other with a single unit ("170 min"). Dates
+// are parsed by the side that knows their order of day and month.
 func parsesRawCells(c ml.Column, file table.Form) bool {
-	if c.TextDate != "" && file.Date != "" { // only the whole file shows its order of day and month
-		return false
+	ownOrder := c.DateForm().KnownOrder()
+	if file.IsOrderGuessed && ownOrder != table.NoOrder {
+		return true
+	}
+	if c.TextDate != "" && file.KnownOrder() != table.NoOrder { // a chunk may not show that its order differs
+		return file.KnownOrder() == ownOrder
 	}
 	return c.Text || c.Form.Notation != "" && file.Unit != "" || c.Form.Unit != "" && file.Notation != ""
 }
