@@ -15,13 +15,17 @@ import (
 
 // isOffline is the only place that decides whether a member is offline. A member with an open connection (a session) counts
 // as online whatever the gossip library memberlist says, since stale gossip may call a restarted node dead. Such a member
-// is probed instead, and loses its session if it does not answer: see exchange and checkSessions.
+// is probed instead, and loses its session if it does not answer: see recheck and checkSessions.
 //
 // Without a session, a member is offline if memberlist says so, if it has another protocol, or if dialling it keeps failing.
 // memberlist probes members one by one, and ever more slowly, so it needs minutes when a node loses many members at once.
-func (s *roster) isOffline(k *peerState, hasSession bool) bool {
+// The exception is a member that is reconnecting after congestion has cost it its session.
+func (s *roster) isOffline(k *peerState, hasSession, isReconnecting bool) bool {
+	if hasSession || isReconnecting && !k.Left {
+		return false
+	}
 	_, alive := s.alive[k.ID]
-	return !hasSession && (!alive || !k.givenUp.IsZero() || k.Incompatible != nil)
+	return !alive || !k.givenUp.IsZero() || k.Incompatible != nil
 }
 
 // checkSessions detects a network outage early. While memberlist rates this node as unhealthy (its probes get no replies),

@@ -15,16 +15,31 @@ func (c *Cluster) dialDirectly(id identity.ID) { c.sessions.DialDirect(c.ctx, id
 
 const exchangeTimeout = 5 * time.Second
 
+// recheck handles a connected member that memberlist takes for dead. If the member is frozen, it loses its session.
+// Otherwise an exchange lets it refute that. On a congested link memberlist takes everybody for dead, and the exchanges
+// alone would keep the link congested, so they wait.
+func (c *Cluster) recheck(id identity.ID) {
+	if c.sessions.IsCongested(id) {
+		c.checkSession(id)
+		return
+	}
+	c.exchange(id)
+}
+
+// checkSession closes the session with a member that stays silent. memberlist needs 3 * Pace to declare a member dead, so a
+// frozen one has been idle for long enough.
+func (c *Cluster) checkSession(id identity.ID) {
+	c.sessions.CheckPeer(id, 3*c.config.Pace, exchangeTimeout)
+}
+
 // exchange swaps member lists with a member (memberlist's push/pull), then schedules dialling the newly learnt nodes.
 func (c *Cluster) exchange(id identity.ID) {
+	c.checkSession(id)
 	began := time.Now()
-	_, err := c.list.Join([]string{gossip.Address(id)})
-	switch {
-	case err != nil && time.Since(began) >= exchangeTimeout:
-		c.sessions.DropUnlessBusy(id, exchangeTimeout)
-		return
-	case err != nil:
-		c.sessions.Drop(id) // the member has a session, but refuses
+	if _, err := c.list.Join([]string{gossip.Address(id)}); err != nil {
+		if time.Since(began) < exchangeTimeout {
+			c.sessions.Drop(id) // the member has a session, but refuses
+		}
 		return
 	}
 	c.mu.Lock()

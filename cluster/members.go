@@ -145,13 +145,14 @@ func (c *Cluster) Self() Member {
 // others returns the known peers for which test returns true, sorted by name. test may modify m.
 func (c *Cluster) others(test func(m *Member, k *peerState, hasSession bool) bool) (members []Member) {
 	connected := c.sessions.Peers()
+	reconnecting := c.sessions.Reconnecting()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var m Member
 	for id, k := range c.known {
 		relay, here := connected[id]
 		m = k.Member
-		m.Online = !c.isOffline(k, here)
+		m.Online = !c.isOffline(k, here, slices.Contains(reconnecting, id))
 		if here {
 			m.Incompatible = nil
 		}

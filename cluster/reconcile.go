@@ -166,6 +166,8 @@ func (p *pass) dialMembers() {
 		// One list is not enough, since it misses the nodes that were joining at that moment.
 		exchanges := here && (!alive || p.listsReceived < 2)
 		switch {
+		case exchanges && !alive && k.isListed():
+			call = p.recheck
 		case exchanges:
 			call = p.exchange
 		case here && relay == "":

@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"caucus/cluster/identity"
@@ -10,14 +11,9 @@ import (
 // On a slow link, probes and replies queue behind bulk data, such as the rows of a file. A session that carries such data
 // is busy, and timeouts do not count that time. The sender cannot see its data arrive, so the receiver sends receipts.
 const (
-	topicReceipt    = "r" // the body is empty, or has one byte if the link is congested
+	topicReceipt    = "r" // the body is empty, or one of the congestion notices in congestion.go
 	receiptInterval = 500 * time.Millisecond
 	minBulk         = 1 << 10 // bytes without a pause of receiptInterval; less than a TCP segment
-
-	// A link is congested if data arrives while a ping has waited for congestedAfter. Connections that share such a link
-	// starve each other, and TCP backs off after each loss. So the session stays busy for congestionGrace.
-	congestedAfter  = time.Second
-	congestionGrace = 30 * time.Second
 
 	maxExtension = time.Hour // other traffic can keep a session busy for ever
 )
@@ -43,6 +39,9 @@ func (m *Manager) WithTimeout(ctx context.Context, peer identity.ID, timeout tim
 // sinceBusy returns how long ago the session with a peer, or with its relay, was last busy.
 func (m *Manager) sinceBusy(peer identity.ID) time.Duration {
 	s := m.session(peer)
+	if s == nil && m.isReconnecting(peer) {
+		return 0
+	}
 	if s == nil {
 		return never
 	}
@@ -55,57 +54,56 @@ func (m *Manager) sinceBusy(peer identity.ID) time.Duration {
 // never is longer than any timeout.
 const never = 24 * time.Hour
 
-// sinceBusy returns how long ago the session was last busy. That is 0 during the grace period of a congested link.
+// sinceBusy returns how long ago the session was last busy. A congested session is busy.
 func (s *session) sinceBusy() time.Duration {
-	until := s.conn.busyUntil.Load()
-	if until == nil {
-		return never
+	if s.isCongested() {
+		return 0
 	}
-	return max(0, time.Since(*until))
-}
-
-func (s *session) markBusy(isCongested bool) {
-	until := time.Now()
-	if isCongested {
-		until = until.Add(congestionGrace)
-	}
-	if old := s.conn.busyUntil.Load(); old == nil || old.Before(until) {
-		s.conn.busyUntil.Store(&until)
-	}
+	return min(s.conn.lastBulk.since(), max(0, s.conn.lastCongested.since()-congestionGrace))
 }
 
 // sendReceipts tells the peer that its bulk data is arriving, until the session ends.
 func (s *session) sendReceipts() {
-	pinging := make(chan struct{}, 1) // full while a ping waits for its reply
-	var pinged time.Time
 	for {
 		select {
-		case <-s.conn.bulk:
+		case <-s.conn.bulkIn:
 		case <-s.CloseChan():
 			return
 		}
-		var receipt []byte
-		select {
-		case pinging <- struct{}{}:
-			pinged = time.Now()
-			go func() {
-				s.Ping()
-				<-pinging
-			}()
-		default:
-			if time.Since(pinged) > congestedAfter {
-				receipt = []byte{1}
-			}
-		}
-		s.markBusy(len(receipt) > 0)
-		s.rpc.send(question, 0, topicReceipt, receipt)
+		s.conn.lastBulk.set()
+		s.sendReceipt("")
+		s.measureDelay()
 		time.Sleep(receiptInterval)
 	}
 }
 
-func (m *Manager) takeReceipt(_ context.Context, from identity.ID, receipt []byte) ([]byte, error) {
-	if s := m.session(from); s != nil {
-		s.markBusy(len(receipt) > 0)
+func (s *session) sendReceipt(notice string) { s.rpc.send(question, 0, topicReceipt, []byte(notice)) }
+
+func (m *Manager) takeReceipt(_ context.Context, from identity.ID, notice []byte) ([]byte, error) {
+	s := m.session(from)
+	if s == nil {
+		return nil, nil
+	}
+	switch string(notice) {
+	case noticeLatePing:
+		m.noteLatePing(s)
+	case noticeCongestedLink:
+		s.conn.lastCongested.set()
+	default:
+		s.conn.lastBulk.set()
 	}
 	return nil, nil
+}
+
+// A timestamp is the time of an event's last occurrence. It is safe for concurrent use.
+type timestamp struct{ at atomic.Pointer[time.Time] }
+
+func (t *timestamp) set() { t.at.Store(new(time.Now())) }
+
+// since returns the time since the last call of set, or never.
+func (t *timestamp) since() time.Duration {
+	if at := t.at.Load(); at != nil {
+		return time.Since(*at)
+	}
+	return never
 }

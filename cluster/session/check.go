@@ -21,30 +21,35 @@ const (
 // Check pings, in the background, each direct session that has received nothing for the duration idle, and closes it if
 // nothing arrives within timeout.
 func (m *Manager) Check(idle, timeout time.Duration) {
-	m.mu.Lock()
-	all := slices.Concat(slices.Collect(maps.Values(m.sessions))...)
-	m.mu.Unlock()
-	for _, s := range all {
-		if s.via == "" && s.conn.silence() >= idle {
+	for _, s := range m.directSessions() {
+		if s.conn.silence() >= idle {
 			s.probe(timeout)
 		}
 	}
 }
 
-// DropUnlessBusy ends a direct session whose peer has missed a timeout, unless bulk data may have been the cause.
-func (m *Manager) DropUnlessBusy(peer identity.ID, timeout time.Duration) {
-	if s := m.session(peer); s != nil && s.via == "" && s.sinceBusy() >= timeout {
-		m.Drop(peer)
+// CheckPeer pings a direct peer in the background, and closes the session if nothing arrives within timeout. It waits
+// longer if the session has received something within the duration idle, so that the silence lasts idle + timeout.
+func (m *Manager) CheckPeer(peer identity.ID, idle, timeout time.Duration) {
+	if s := m.session(peer); s != nil && s.via == "" {
+		s.probe(timeout + max(0, idle-s.conn.silence()))
 	}
 }
 
-// probe pings the peer, and closes the session if nothing arrives within timeout. Any byte counts as a reply, because on
-// a slow connection the ping can be queued behind other data.
+func (m *Manager) directSessions() []*session {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	all := slices.Concat(slices.Collect(maps.Values(m.sessions))...)
+	return slices.DeleteFunc(all, func(s *session) bool { return s.via != "" })
+}
+
+// probe pings the peer, and closes the session if nothing arrives within timeout, unless it is congested. Any byte counts
+// as a reply, because on a slow connection the ping can be queued behind other data.
 func (s *session) probe(timeout time.Duration) {
 	reads := s.conn.reads.Load()
 	go s.Ping()
 	time.AfterFunc(timeout, func() {
-		if s.conn.reads.Load() == reads && s.sinceBusy() > 0 {
+		if s.conn.reads.Load() == reads && !s.isCongested() {
 			s.Close()
 		}
 	})
@@ -66,24 +71,52 @@ func (s *session) keepAlive() {
 	}
 }
 
-// isAlive pings the peer and reports whether it answered in time. If not, it closes the session.
+// isAlive pings the peer and reports whether it has answered. It closes the session if nothing arrives within timeout.
 func (s *session) isAlive(timeout time.Duration) bool {
-	timer := time.AfterFunc(timeout, func() { s.Close() }) // closing makes Ping return
+	reads := s.conn.reads.Load()
+	timer := time.AfterFunc(timeout, func() {
+		if s.conn.reads.Load() == reads {
+			s.Close() // which makes Ping return
+		}
+	})
 	defer timer.Stop()
 	_, err := s.Ping()
 	return err == nil
 }
 
-// A watchedConn notes when bytes come in.
+// A watchedConn notes when bytes come in and go out.
 type watchedConn struct {
 	net.Conn
 	opened   time.Time
-	reads    atomic.Uint64 // counts the reads that brought bytes
-	lastRead atomic.Int64  // nanoseconds after opened
-	burst    int           // bytes since the last signal, or the last pause of receiptInterval
-	bulk     chan struct{} // signals that bulk data has come in
+	reads    atomic.Uint64             // counts the reads that brought bytes
+	lastRead atomic.Int64              // nanoseconds after opened
+	burst    int                       // bytes since the last signal, or the last pause of receiptInterval
+	pinged   atomic.Pointer[time.Time] // when measureDelay sent its pending ping, or nil
 
-	busyUntil atomic.Pointer[time.Time] // see busy.go
+	bulkIn, bulkOut signal // bulk data has come in, or is going out
+	late            signal // data has come in while a ping was overdue
+
+	lastBulk      timestamp // when bulk data last arrived at either end; see busy.go
+	lastLatePing  timestamp // of either end; see congestion.go
+	lastCongested timestamp // the last late ping, or the last time that either end's own link was found congested
+}
+
+// startSignals enables the signals. Call it after the handshake, which is not bulk data.
+func (c *watchedConn) startSignals() {
+	c.burst = 0
+	c.bulkIn = make(signal, 1)
+	c.bulkOut = make(signal, 1)
+	c.late = make(signal, 1)
+}
+
+// A signal wakes a goroutine. Sending never blocks, and does nothing on a nil signal.
+type signal chan struct{}
+
+func (s signal) send() {
+	select {
+	case s <- struct{}{}:
+	default:
+	}
 }
 
 func (c *watchedConn) Read(p []byte) (int, error) {
@@ -98,12 +131,19 @@ func (c *watchedConn) Read(p []byte) (int, error) {
 	}
 	if c.burst += n; c.burst >= minBulk {
 		c.burst = 0
-		select {
-		case c.bulk <- struct{}{}:
-		default:
-		}
+		c.bulkIn.send()
+	}
+	if pinged := c.pinged.Load(); pinged != nil && time.Since(*pinged) > congestedAfter {
+		c.late.send()
 	}
 	return n, err
+}
+
+func (c *watchedConn) Write(p []byte) (int, error) {
+	if len(p) >= minBulk {
+		c.bulkOut.send()
+	}
+	return c.Conn.Write(p)
 }
 
 // silence returns how long ago the last byte came.

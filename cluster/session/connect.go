@@ -74,7 +74,7 @@ func (m *Manager) Connect(ctx context.Context, peer identity.ID) error {
 	if m.session(peer) != nil {
 		return nil
 	}
-	done := m.connecting.DoChan(string(peer), func() (any, error) { return nil, m.connect(peer) })
+	done := m.connecting.DoChan(string(peer), func() (any, error) { return nil, m.connectOrRetry(peer) })
 	select {
 	case result := <-done:
 		if m.session(peer) != nil { // the peer may have dialled this node meanwhile

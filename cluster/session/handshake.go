@@ -117,6 +117,14 @@ func awaitWelcome(conn net.Conn) (number uint64, err error) {
 // on one machine all answer late, and redialling would add to their load.
 const HandshakeTimeout = 20 * time.Second
 
+// withHandshakeTimeout limits a handshake. A relayed one can wait behind the data of others, and that time does not count.
+func (m *Manager) withHandshakeTimeout(ctx context.Context, s *session) (context.Context, context.CancelFunc) {
+	if s.via != "" {
+		return m.WithTimeout(ctx, s.via, HandshakeTimeout)
+	}
+	return context.WithTimeout(ctx, HandshakeTimeout)
+}
+
 // start runs the handshake on a direct or relayed connection, and registers the session. number is how often the team has
 // replaced its token, according to the accepting side.
 func (m *Manager) start(ctx context.Context, raw net.Conn, s *session) (number uint64, err error) {
@@ -127,7 +135,7 @@ func (m *Manager) start(ctx context.Context, raw net.Conn, s *session) (number u
 	if !s.joins {
 		s.token = token
 	}
-	ctx, cancel := context.WithTimeout(ctx, HandshakeTimeout)
+	ctx, cancel := m.withHandshakeTimeout(ctx, s)
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { raw.Close() })()
 	defer func() {
@@ -135,7 +143,7 @@ func (m *Manager) start(ctx context.Context, raw net.Conn, s *session) (number u
 			raw.Close()
 		}
 	}()
-	s.conn = &watchedConn{Conn: raw, opened: time.Now(), bulk: make(chan struct{}, 1)}
+	s.conn = &watchedConn{Conn: raw, opened: time.Now()}
 	conn, err := m.secure(ctx, s.conn, s)
 	if err != nil {
 		return 0, err
@@ -154,6 +162,7 @@ func (m *Manager) start(ctx context.Context, raw net.Conn, s *session) (number u
 	if number < s.minNumber {
 		return 0, ErrToken
 	}
+	s.conn.startSignals()
 	if err := m.multiplex(ctx, conn, s); err != nil {
 		return 0, err
 	}
@@ -269,7 +278,8 @@ func (s *session) protocols() []string {
 // session, and closes it if it is dead.
 func (m *Manager) runsTwice(s *session) bool {
 	old := m.session(s.peer)
-	return old != nil && old.isAlive(2*time.Second) && old.process != s.process
+	timeout := 2*time.Second + time.Since(s.conn.opened) // the handshake so far shows how slow the link is
+	return old != nil && old.isAlive(timeout) && old.process != s.process
 }
 
 // multiplex starts yamux on conn, and sets up the first stream for questions and answers.

@@ -1,0 +1,100 @@
+//go:build full
+
+package laptop_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"caucus/node/api"
+	"caucus/tests/simulation"
+	"caucus/tests/simulation/laptop"
+)
+
+// congest gives a member a slow link with a queue that other traffic keeps full.
+func congest(t *simulation.T, l *laptop.Laptop, team []*laptop.Laptop) {
+	throttleUplink(t, l, team)
+	for _, other := range team {
+		if other != l {
+			t.Delay(l.Host, other.Host, 2*time.Second)
+		}
+	}
+}
+
+// The simulated network loses no packets. A cut stands for a connection that backs off after losses in a full queue.
+func TestStarvedConnectionLosesNoVote(t *testing.T) {
+	cases := []struct {
+		name               string
+		isRelayed          bool
+		congested, starved int // indexes in the team; the member at index 1 sends the request
+		after              time.Duration
+	}{
+		{"voter behind a relay", true, 0, 2, 10 * time.Second},
+		{"voter behind a relay, before any notice", true, 0, 2, 0},
+		{"requesting node behind a relay", true, 0, 1, 10 * time.Second},
+		{"direct voter", false, 1, 2, 10 * time.Second},
+		{"direct voter, before any notice", false, 1, 2, 0},
+	}
+	for _, c := range cases {
+		simulation.RunCase(t, c.name, func(t *simulation.T) {
+			team := newNoisyTeam(t, c.isRelayed)
+			congested, starved := team[c.congested], team[c.starved]
+			congest(t, congested, team)
+			time.AfterFunc(c.after, func() { t.Cut(congested.Host, starved.Host) })
+			time.AfterFunc(c.after+time.Minute, func() { t.Mend(congested.Host, starved.Host) })
+			rows, _ := noise(500, 9)
+			batch, err := team[1].API().Batch(t.Context(), rows, api.Options{Patient: true}) // as for a file
+			if err != nil || batch.Status != "ok" || len(batch.Votes) != 4 {
+				t.Errorf("%s %v", batch.Summary, err)
+			}
+			if c.after == 0 { // those who know of no congestion may report the starved member
+				team = team[1:2]
+			}
+			expectNobodyWasOffline(t, team)
+		})
+	}
+}
+
+// expectFreezeIsNoticed freezes a member while bo keeps requesting batches, and waits until bo reports it.
+func expectFreezeIsNoticed(t *simulation.T, team []*laptop.Laptop, frozen *laptop.Laptop, limit time.Duration) {
+	bo := team[1]
+	rows, _ := noise(500, 9)
+	go func() {
+		for t.Context().Err() == nil {
+			_, _ = bo.API().Batch(t.Context(), rows, api.Options{}) // only the traffic matters
+			time.Sleep(time.Second)
+		}
+	}()
+	time.Sleep(20 * time.Second)
+	for _, l := range team {
+		t.Cut(frozen.Host, l.Host)
+	}
+	start := time.Now()
+	for !strings.Contains(bo.Terminal(), frozen.Name+" "+wentOffline) {
+		if time.Since(start) > limit {
+			t.Fatalf("%s is still online", frozen.Name)
+		}
+		time.Sleep(time.Second)
+	}
+	t.Log("noticed after", time.Since(start))
+}
+
+func TestFrozenMemberIsNoticedWhileAnotherLinkIsCongested(t *testing.T) {
+	for name, isRelayed := range map[string]bool{"direct": false, "relayed": true} {
+		simulation.RunCase(t, name, func(t *simulation.T) {
+			team := newNoisyTeam(t, isRelayed)
+			congest(t, team[3], team)
+			expectFreezeIsNoticed(t, team, team[2], 30*time.Second)
+		})
+	}
+}
+
+// The limit is below the three minutes after which the simulated connection times out by itself.
+func TestFrozenMemberIsNoticedOnACongestedLink(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		team := newNoisyTeam(t, true)
+		congest(t, team[0], team)
+		expectFreezeIsNoticed(t, team, team[2], 150*time.Second)
+	})
+}
