@@ -88,7 +88,7 @@ func (c *Cluster) introduce(id identity.ID, name string, since TeamTag, isSigned
 
 // Forget drops an absent member without changing the team's token.
 func (c *Cluster) Forget(id identity.ID) {
-	if _, isConnected := c.sessions.Peers()[id]; isConnected {
+	if c.sessions.IsConnected(id) {
 		return
 	}
 	c.mu.Lock()

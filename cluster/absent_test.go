@@ -32,3 +32,22 @@ func TestAnAbsentMemberStaysAdmittedDuringRemovals(t *testing.T) {
 		}
 	}
 }
+
+// A closed session stays listed until its goroutine has ended.
+func TestRetireForgetsAMemberWhoseSessionHasJustClosed(t *testing.T) {
+	for range 10 {
+		root := t.TempDir()
+		ana, ben := start(t, root, "ana"), start(t, root, "ben", dialOut)
+		ana.invite(ben)
+		ana.sees("ben")
+		id := ben.Self().ID
+		ana.Listener.Close() // so that ben cannot come back
+		ana.Drop(id)
+		if _, _, err := ana.Retire(t.Context(), "ben"); err != nil {
+			t.Fatal(err)
+		}
+		if ana.IsKnownMember(id) {
+			t.Fatal("ben is still a member")
+		}
+	}
+}

@@ -29,7 +29,10 @@ func (c *Cluster) onDeparture(_ identity.ID, message []byte) {
 // takeDepartures stores the records that count, and forgets the members that have gone. If this node is among those,
 // it signs that it is back.
 func (c *Cluster) takeDepartures(records ...ledger.Departure) (hasNews bool) {
-	connected := c.sessions.Peers()
+	connected := map[identity.ID]bool{}
+	for _, d := range records {
+		connected[d.Member] = c.sessions.IsConnected(d.Member)
+	}
 	c.mu.Lock()
 	for _, d := range records {
 		next, isNews := c.history.Departures.With(d)
@@ -38,7 +41,7 @@ func (c *Cluster) takeDepartures(records ...ledger.Departure) (hasNews bool) {
 		}
 		hasNews = true
 		c.history.Departures = next
-		if _, isConnected := connected[d.Member]; !isConnected && !d.IsBack {
+		if !connected[d.Member] && !d.IsBack {
 			delete(c.known, d.Member)
 		}
 	}

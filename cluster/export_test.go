@@ -85,3 +85,6 @@ func (c *Cluster) PrepareLies() func(met map[identity.ID]string) {
 
 // Identify acts as if a member had just made a handshake with this node's protocol.
 func (c *Cluster) Identify(id identity.ID) { membership{c}.Identified(id, nil) }
+
+// Drop closes the session with a member.
+func (c *Cluster) Drop(id identity.ID) { c.sessions.Drop(id) }

@@ -240,6 +240,7 @@ func TestRetiringAllOthersFoundsAnotherTeam(t *testing.T) {
 		team := newTeam(t, "ana", "eve")
 		ana, eve := team[0], team[1]
 		ana.Stop()
+		time.Sleep(time.Second)
 		if _, err := eve.API().Retire(t.Context(), "ana"); err != nil {
 			t.Fatal(err)
 		}

@@ -24,6 +24,7 @@ func TestARetiredReplicaIsNotMissed(t *testing.T) {
 		}
 		last.Stop()
 		s.publish(s.replicas[:3]...)
+		time.Sleep(time.Second)
 		if reply, err := first.API().Retire(t.Context(), "n3-knn"); err != nil || reply.Unconfirmed != nil {
 			t.Fatal(reply, err)
 		}
