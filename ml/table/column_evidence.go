@@ -22,6 +22,7 @@ type evidence struct {
 	few        []string        // the first few distinct numbers
 	dates      int             // cells that are dates
 	candidates []dateCandidate // date layouts that fit all dates so far
+	order      orderEvidence   // of the dates that fitted several candidates
 	odd        int             // cells that are neither numbers nor dates
 	fewOdd     []string        // the first few distinct cells that are neither numbers nor dates
 
@@ -205,7 +206,7 @@ func (e *evidence) seeDate(cell string) bool {
 			}
 		}
 		e.aDate = strings.Clone(cell)
-		e.keepIfAmbiguous(cell)
+		e.seeOrder(cell)
 		return e.candidates != nil
 	}
 	left := e.candidates[:0]
@@ -222,12 +223,16 @@ func (e *evidence) seeDate(cell string) bool {
 		return ok
 	}
 	e.candidates = left
-	e.keepIfAmbiguous(cell)
+	e.seeOrder(cell)
 	return true
 }
 
-// keepIfAmbiguous sets anAmbiguousDate. cell is the date that the candidates have parsed last.
-func (e *evidence) keepIfAmbiguous(cell string) {
+// seeOrder notes what a date shows about the order of day and month. The candidates must have parsed it last.
+func (e *evidence) seeOrder(cell string) {
+	if len(e.candidates) < 2 {
+		return
+	}
+	e.order.see(cell)
 	differs := func(o dateCandidate) bool { return isDayFirst(o.layout) && o.last != e.candidates[0].last }
 	if e.anAmbiguousDate == "" && slices.ContainsFunc(e.candidates, differs) {
 		e.anAmbiguousDate = strings.Clone(cell)

@@ -121,14 +121,18 @@ func areRanges(cells []string) bool {
 	return strings.Contains(cells[0], " ") || len(beginnings) > fewWords
 }
 
-// dateForm chooses the date layout. If both day-first and month-first fit, it prefers the one under which the rows are in
-// chronological order.
+// dateForm chooses the date layout. If both day-first and month-first fit, and the dates show neither, it guesses the one
+// under which the rows are in chronological order.
 func (e *evidence) dateForm() (f Form, sure bool) {
 	best := e.candidates[0]
 	sure = true
 	i := slices.IndexFunc(e.candidates, func(o dateCandidate) bool { return isDayFirst(o.layout) })
 	bothFit := i > 0 && isMonthFirst(best.layout)
-	if bothFit {
+	if bothFit && e.order.shown() == DayFirst {
+		best = e.candidates[i]
+	}
+	isGuessed := bothFit && e.order.shown() == NoOrder
+	if isGuessed {
 		o := e.candidates[i]
 		sure = e.dates > 5 && (best.inOrder() != o.inOrder() || best.inOrder() && max(best.step, o.step) > 3*min(best.step, o.step))
 		if sure && (!best.inOrder() || o.inOrder() && o.step < best.step) {
@@ -136,7 +140,7 @@ func (e *evidence) dateForm() (f Form, sure bool) {
 		}
 	}
 	births := best.high > today()+10*365 || best.high > today() && best.high > best.low+40*365
-	return Form{Date: best.layout, Past: births && !strings.Contains(best.layout, "2006"), IsOrderGuessed: bothFit}, sure
+	return Form{Date: best.layout, Past: births && !strings.Contains(best.layout, "2006"), IsOrderGuessed: isGuessed}, sure
 }
 
 func (o dateCandidate) inOrder() bool { return o.rising || o.falling }

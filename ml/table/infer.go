@@ -10,7 +10,7 @@ import (
 // majority of the other columns. separator is that of the file's cells.
 func InferForms(columns []*Column, separator rune) []string {
 	commas, dayFirst := 0, 0        // each unambiguous column votes: +1 for decimal commas or day-first dates, -1 for the opposite
-	isShown := map[DateOrder]bool{} // by days over 12
+	isShown := map[DateOrder]bool{} // see orderEvidence
 	for _, c := range columns {
 		form, sure := c.evidence.form()
 		c.Form, c.unsure = form, !sure

@@ -1,10 +1,8 @@
 package table
 
 import (
-	"iter"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 )
@@ -122,84 +120,6 @@ func IsDate(s string) bool {
 	}
 	_, ok := Form{Date: layouts[0]}.days(s)
 	return ok
-}
-
-// IsAmbiguousDate reports whether a date such as 04/03/2024 can be read in two ways, and the column does not
-// say which one is right.
-func (f Form) IsAmbiguousDate(cell string) bool {
-	if f.Date == "" || isDayFirst(f.Date) || isMonthFirst(f.Date) {
-		return false
-	}
-	if _, _, ok := DayAndMonth(cell); !ok { // all layouts are slow to try
-		return false
-	}
-	a, _ := Form{Date: monthFirstLayout}.days(cell)
-	b, _ := Form{Date: dayFirstLayout}.days(cell)
-	return a != b
-}
-
-const monthFirstLayout, dayFirstLayout = "1/2/2006", "2/1/2006"
-
-// DayAndMonth returns the first two numbers of a date such as 04/03/2024 or 4-3-24, whose order depends on the country.
-func DayAndMonth(cell string) (first, second int, ok bool) {
-	end := strings.IndexAny(cell, "/-")
-	if end != 1 && end != 2 {
-		return 0, 0, false
-	}
-	middle, _, hasYear := strings.Cut(cell[end+1:], cell[end:end+1])
-	first, errFirst := strconv.Atoi(cell[:end])
-	second, errSecond := strconv.Atoi(middle)
-	return first, second, hasYear && errFirst == nil && errSecond == nil
-}
-
-// A DateOrder says whether a date such as 04/03/2024 begins with its day or with its month.
-type DateOrder int
-
-// The orders. ISO dates, months without a day, and months with a name have none.
-const (
-	NoOrder DateOrder = iota
-	DayFirst
-	MonthFirst
-)
-
-// Order returns the order in which f reads dates, even if that is a guess.
-func (f Form) Order() DateOrder {
-	switch {
-	case strings.Contains(f.Date, "Jan"), strings.HasSuffix(f.Date, "1/2006") && !isDayFirst(f.Date): // 02-Jan-06, 1/2006
-		return NoOrder
-	case isDayFirst(f.Date):
-		return DayFirst
-	case isMonthFirst(f.Date):
-		return MonthFirst
-	}
-	return NoOrder
-}
-
-// KnownOrder is like Order, but returns NoOrder for a guess.
-func (f Form) KnownOrder() DateOrder {
-	if f.IsOrderGuessed {
-		return NoOrder
-	}
-	return f.Order()
-}
-
-// ForDates returns the form in which to read cells that were given for the date column f. Their order is that of f, unless
-// days over 12 show only the other one.
-func (f Form) ForDates(cells iter.Seq[string]) Form {
-	var areDayFirst, areMonthFirst bool
-	for cell := range cells {
-		if first, second, isDate := DayAndMonth(cell); isDate {
-			areDayFirst = areDayFirst || first > 12
-			areMonthFirst = areMonthFirst || second > 12
-		}
-	}
-	switch {
-	case areDayFirst && !areMonthFirst && f.KnownOrder() != DayFirst:
-		return Form{Date: dayFirstLayout, Past: f.Past}
-	case areMonthFirst && !areDayFirst && f.KnownOrder() != MonthFirst:
-		return Form{Date: monthFirstLayout, Past: f.Past}
-	}
-	return f
 }
 
 func today() float64 { return float64(time.Now().Unix()) / secondsOfDay }

@@ -17,7 +17,7 @@ type Form struct {
 	Date  string `json:"date,omitempty" description:"Go time layout of a date column"`
 	Past  bool   `json:"past,omitempty" description:"two-digit years are in the past, as for birthdays: 55 is 1955"`
 
-	IsOrderGuessed bool `json:"order_guessed,omitempty" description:"no day is over 12, so day and month may be the other way round"`
+	IsOrderGuessed bool `json:"order_guessed,omitempty" description:"the dates do not show their order, so day and month may be the other way round"`
 
 	Notation  Notation `json:"notation,omitempty" description:"for multi-part numbers: minutes (2h 50m), inches (5ft 10in), degrees (37.89S) or ranges (882 - 1002)"`
 	Percent   bool     `json:"percent,omitempty" description:"12 is written as 12%"`

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"caucus/ml"
 	"caucus/node/api"
@@ -98,6 +99,52 @@ func TestGuessedOrderIsNotImposed(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+// firstsOfMonths returns two years of monthly dates in a layout, beginning with 1 March 2022.
+func firstsOfMonths(layout string) (cells []string) {
+	for i := range 24 {
+		cells = append(cells, time.Date(2022, time.March+time.Month(i), 1, 0, 0, 0, 0, time.UTC).Format(layout))
+	}
+	return cells
+}
+
+func TestMonthlyDatesShowTheirOrder(t *testing.T) {
+	dayFirst, monthFirst := firstsOfMonths("02/01/2006"), firstsOfMonths("01/02/2006")
+	members := map[string]ml.Column{
+		"2022-03-01": builtIn("1/2/2006"),
+		"01/03/2022": notebook(dayFirst...),
+		"03/01/2022": notebook(monthFirst...),
+	}
+	check := func(name string, asked input.Rows, err error) {
+		if err != nil {
+			t.Fatal(err)
+		}
+		for want, member := range members {
+			if got := received(asked, member); got != want {
+				t.Errorf("%s: a member gets %q, want %q", name, got, want)
+			}
+		}
+	}
+	for frontEnd, read := range frontEnds {
+		asked, err := read(cardWith(builtIn("2006-1-2")), dayFirst)
+		check("in the rows/"+frontEnd, asked, err)
+		asked, err = read(cardWith(notebook(dayFirst...)), dayFirst[:1])
+		check("in the asker's notebook/"+frontEnd, asked, err)
+	}
+	asked, err := frontEnds["file"](cardWith(builtIn("1/2/2006")), dayFirst)
+	check("in a file, against the asker's table", asked, err)
+}
+
+func TestBatchOfJanuaryDatesKeepsTheAskersOrder(t *testing.T) {
+	own := builtIn("1/2/2006")
+	asked, err := frontEnds["columns"](cardWith(own), firstsOfMonths("02/01/2006"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := received(asked, own); got != "2022-01-03" {
+		t.Errorf("the node reads %s", got)
 	}
 }
 

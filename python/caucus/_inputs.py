@@ -10,6 +10,7 @@ from typing import Any
 from ._answers import as_list
 from ._cells import Columns, cells_of, names_of, plain, transpose
 from ._columnar import MAX_NUMBER, as_numbers, size_of
+from ._dates import in_one_order
 from ._frames import is_frame, is_numeric, series_of
 from ._ids import ids_in_index
 from ._table import is_sparse, part_of, sliceable
@@ -55,6 +56,8 @@ class InputTable:
         if self._card.get("id_column") and self.count:  # equal parts: a short last one could hide another table's ids
             size = math.ceil(self.count / math.ceil(self.count / size))
         max_bytes = 8 * (BATCH_VALUES if node.password else GUEST_BATCH_VALUES)
+        if self.count > size and self._sparse is None:
+            self._settle_dates()
         for start in range(0, self.count, size):
             for batch in _parts(self._batch(slice(start, start + size)), max_bytes):
                 if with_votes:
@@ -62,6 +65,12 @@ class InputTable:
                 else:
                     columns, reply = node._ask_columnar(batch, {"names": self._names, **options})
                     yield reply, columns
+
+    def _settle_dates(self) -> None:
+        """Make all batches read their dates in the order that the whole column shows."""
+        on_card = {column["name"].lower(): column for column in self._card["columns"]}
+        for j, name in enumerate(self.feature_names()[:self._width]):
+            self._columns[j] = in_one_order(self._columns[j], on_card.get(name.lower(), {}))
 
     def _batch_rows(self, is_owner: bool, has_timeout: bool, with_votes: bool) -> int:
         """Return how many rows a request has. A user's timeout is meant for BATCH_ROWS."""

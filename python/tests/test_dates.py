@@ -75,3 +75,18 @@ def test_notebooks_with_other_date_formats_read_the_same_day(share, layout):
     rows = pd.DataFrame({"day": ["2021-03-10", "2022-11-02"], "size": 0.0})
     votes = caucus.Regressor(ana, quorum=2).votes(written(rows, "%d/%m/%Y"))
     np.testing.assert_allclose(votes["bo"], model.predict(written(rows, layout)))
+
+
+@pytest.mark.parametrize("own, given", [
+    ("%m/%d/%Y", "%d/%m/%Y"), ("%d/%m/%Y", "%m-%d-%y"), ("%Y-%m-%d", "%d/%m/%Y"), ("%d/%m/%Y", "%d/%m/%Y"),
+])
+def test_all_batches_of_a_table_read_one_order(share, own, given):
+    def numbers(X):
+        return (pd.to_datetime(X["day"], format=own) - pd.Timestamp(FIRST_DAY)).dt.days.to_frame()
+
+    table = sales(1)
+    X = pd.to_datetime(table["day"]).dt.strftime(own).to_frame()
+    model = make_pipeline(FunctionTransformer(numbers), Ridge()).fit(X, table["price"])
+    days = pd.to_datetime(pd.Series(["2021-03-10"] * 6000 + ["2021-06-25"], name="day"))
+    predicted = caucus.Regressor(share(model, X, table["price"])).predict(days.dt.strftime(given).to_frame())
+    np.testing.assert_allclose(predicted, model.predict(days.dt.strftime(own).to_frame()), rtol=1e-3)
