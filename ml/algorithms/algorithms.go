@@ -296,7 +296,7 @@ func (d Data) check() error {
 			return fmt.Errorf("row %d has %d values for %d features", i, len(row), len(d.Categories))
 		}
 		if d.Numbers != nil && !(math.Abs(d.Numbers[i]) < 1e100) {
-			return fmt.Errorf("row %d has the invalid target %v", i, d.Numbers[i])
+			return fmt.Errorf("the target %v is not a number between -1e100 and 1e100", d.Numbers[i])
 		}
 		for j, v := range row {
 			if math.IsInf(v, 0) {

@@ -75,7 +75,7 @@ func TestFitRejectsInvalidRegressionTasks(t *testing.T) {
 	}{
 		{"bayes: it supports only classification", "bayes", houses(10, 1)},
 		{"the target is constant", "knn", same},
-		{"row 3 has the invalid target NaN", "knn", missing},
+		{"the target NaN is not a number between -1e100 and 1e100", "knn", missing},
 		{"both class labels and regression targets", "knn", both},
 	} {
 		if _, err := algorithms.Fit(t.Context(), c.kind, c.data, algorithms.Options{}); err == nil || !strings.Contains(err.Error(), c.want) {

@@ -117,8 +117,7 @@ func WithLabel(all []File) (files []File, notes []string) {
 // A name that looks like a split can also be a label, so the folders beside it decide. "train" is a label beside "bus" and
 // "car", and so is "positive_test" beside "negative_test".
 func labelRoot(folder string, split *regexp.Regexp) string {
-	const maxDepth = 4 // symlinks may form a cycle
-	for range maxDepth {
+	for range maxDepth { // symlinks may form a cycle
 		var names, labelled []string // subfolders that are not empty, and subfolders that contain labels
 		for _, name := range subfolders(folder) {
 			path := filepath.Join(folder, name)

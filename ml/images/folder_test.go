@@ -48,6 +48,7 @@ func TestLabelledReadsCommonFolderLayouts(t *testing.T) {
 		{"train/a/1.png test/a/2.png val/a/3.png", Test, "a=test/a/2.png"},
 		{"Training/a/1.png valid/a/3.png", Test, "a=valid/a/3.png"},
 		{"zip/seg_train/seg_train/a/1.png zip/seg_test/seg_test/a/2.png", Train, "a=zip/seg_train/seg_train/a/1.png"},
+		{"1/2/3/4/5/6/a/1.png 1/2/3/4/5/6/b/2.png", Train, "a=1/2/3/4/5/6/a/1.png b=1/2/3/4/5/6/b/2.png"},
 		{"bus/1.png train/2.png", Train, "bus=bus/1.png train=train/2.png"},
 		{"rose/1.png", Train, "rose=rose/1.png"},
 		{"1.png 2.png", Train, ""},

@@ -19,8 +19,8 @@ import (
 	"golang.org/x/text/encoding/charmap"
 )
 
-// maxZipDepth limits the folder depth in a zip file, because memory grows with the square of the depth.
-const maxZipDepth = 32
+// maxDepth limits the depth of folders. In a zip file, memory grows with its square.
+const maxDepth = 32
 
 var (
 	intoZip   = regexp.MustCompile(`(?i)^(.*?\.zip)(/.*)?$`)
@@ -83,7 +83,7 @@ func openZip(name string) fs.FS {
 	}
 	z.File = normalizeNames(z.File)
 	isRefused := func(f *zip.File) bool {
-		return tableName.MatchString(path.Base(f.Name)) || strings.Count(f.Name, "/") > maxZipDepth
+		return tableName.MatchString(path.Base(f.Name)) || strings.Count(f.Name, "/") > maxDepth
 	}
 	if slices.ContainsFunc(z.File, isRefused) || !slices.ContainsFunc(z.File, func(f *zip.File) bool { return HasExtension(f.Name) }) {
 		return nil

@@ -146,8 +146,9 @@ func (s *Server) consensusTable(c *gin.Context) (any, error) {
 	maxBytes := maxTableReply
 	if !s.HasPassword(c.Request) {
 		maxBytes = maxPublicTableReply
-		rows := max(len(table.Raw), strings.Count(table.CSV, "\n"), strings.Count(table.CSV, "\r"))
-		if rows > maxPublicRows+1 {
+		lines := max(strings.Count(table.CSV, "\n"), strings.Count(table.CSV, "\r"))
+		rows := max(len(table.Raw), lines-1) // one line is the header
+		if rows > maxPublicRows {
 			return nil, tooManyRows(rows, maxPublicRows)
 		}
 		if err := s.reserveRows(c, rows, rowBytes(s.Team.CurrentView(), 0)); err != nil {
