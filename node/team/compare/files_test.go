@@ -45,6 +45,8 @@ func TestFindingsInOneColumn(t *testing.T) {
 	const unit, name, same = "If the units differ", "use one name", "If these categories mean the same"
 	dates := numbers("day", 19000, 19400, 19800)
 	dates.Date = "2.1.2006"
+	monthly := words("day", "02/01/2024 03/01/2024", 0)
+	monthly.TextDate = "01/02/2006"
 	for _, c := range []struct {
 		name, want string
 		ana, bo    ml.Column
@@ -79,6 +81,7 @@ func TestFindingsInOneColumn(t *testing.T) {
 		{"a few dates as texts", "", words("day", "1.2.2024 8.2.2024", 0), dates},
 		{"dates as texts, and a word for a gap", "", words("day", "2024-02-01 unknown", 0), dates},
 		{"dates in another format, as texts", "numeric in the other", words("day", "02/01/2024 02/08/2024", 0), dates},
+		{"the same, where that format is known", "", monthly, dates},
 		{"dates and quarters", "numeric in the other", words("day", "Q1 Q2", 0), dates},
 		{"dates and days of the week", "numeric in the other", words("day", "Monday Friday", 0), dates},
 		{"other codes", "0 to 1 here, 1 to 2 at bo", numbers("sex", 0, 1, 1), numbers("sex", 1, 1, 2)},

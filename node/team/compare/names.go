@@ -106,7 +106,8 @@ func areDates(texts, dates *ml.Column) bool {
 		_, asSent := time.Parse(time.DateOnly, value[:min(len(value), len(time.DateOnly))])
 		return asInFile == nil || asSent == nil
 	}
-	return texts.Text && dates.Date != "" && (len(texts.Values) == 0 || slices.ContainsFunc(texts.Values, isDate))
+	mayHaveDates := texts.TextDate != "" || len(texts.Values) == 0 || slices.ContainsFunc(texts.Values, isDate)
+	return texts.Text && dates.Date != "" && mayHaveDates
 }
 
 // otherSpellings finds labels of two files that differ only in a plural ending or in word separators. It does no fuzzier
