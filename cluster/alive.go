@@ -21,7 +21,7 @@ import (
 // memberlist probes members one by one, and ever more slowly, so it needs minutes when a node loses many members at once.
 // The exception is a member that is reconnecting after congestion has cost it its session.
 func (s *roster) isOffline(k *peerState, hasSession, isReconnecting bool) bool {
-	if hasSession || isReconnecting && !k.Left {
+	if hasSession || isReconnecting {
 		return false
 	}
 	_, alive := s.alive[k.ID]

@@ -281,6 +281,7 @@ func (c *Cluster) onSessionEnd(id identity.ID) {
 
 // onGoodbye handles a peer's message that it is shutting down. A peer that leaves the team permanently is forgotten.
 func (c *Cluster) onGoodbye(id identity.ID, how []byte) {
+	c.sessions.ExpectEnd(id)
 	c.mu.Lock()
 	if string(how) == leavePermanently {
 		delete(c.known, id)

@@ -59,6 +59,9 @@ func (s *session) sinceBusy() time.Duration {
 	if s.isCongested() {
 		return 0
 	}
+	if s.hasRecovered() {
+		return s.conn.lastBulk.since()
+	}
 	return min(s.conn.lastBulk.since(), max(0, s.conn.lastCongested.since()-congestionGrace))
 }
 
@@ -88,7 +91,7 @@ func (m *Manager) takeReceipt(_ context.Context, from identity.ID, notice []byte
 	case noticeLatePing:
 		m.noteLatePing(s)
 	case noticeCongestedLink:
-		s.conn.lastCongested.set()
+		s.markCongested()
 	default:
 		s.conn.lastBulk.set()
 	}

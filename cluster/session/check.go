@@ -95,10 +95,12 @@ type watchedConn struct {
 
 	bulkIn, bulkOut signal // bulk data has come in, or is going out
 	late            signal // data has come in while a ping was overdue
+	doubt           signal // the session may be congested; see recovery.go
 
 	lastBulk      timestamp // when bulk data last arrived at either end; see busy.go
 	lastLatePing  timestamp // of either end; see congestion.go
 	lastCongested timestamp // the last late ping, or the last time that either end's own link was found congested
+	lastPrompt    timestamp // when several pings in a row last had a prompt reply
 }
 
 // startSignals enables the signals. Call it after the handshake, which is not bulk data.
@@ -107,6 +109,7 @@ func (c *watchedConn) startSignals() {
 	c.bulkIn = make(signal, 1)
 	c.bulkOut = make(signal, 1)
 	c.late = make(signal, 1)
+	c.doubt = make(signal, 1)
 }
 
 // A signal wakes a goroutine. Sending never blocks, and does nothing on a nil signal.

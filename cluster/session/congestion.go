@@ -9,7 +9,7 @@ import (
 // A session is congested if data arrives while a ping is overdue: the peer is alive, but its replies wait in a queue.
 // Connections that share such a link starve each other, and TCP backs off after each loss. A starved session carries
 // nothing, so it cannot detect the congestion itself. Instead, a node that has late pings on half of its direct sessions
-// takes its own link for congested, and tells all their peers.
+// takes its own link for congested, and tells all their peers. Prompt pings end the congestion early; see recovery.go.
 const (
 	congestedAfter  = time.Second      // a ping that waits longer is late
 	congestionGrace = 30 * time.Second // how long a late ping or a notice counts
@@ -38,7 +38,7 @@ func (m *Manager) IsCongested(peer identity.ID) bool {
 // byte, because no notice arrives on a starved session.
 func (s *session) isCongested() bool {
 	silence := s.conn.silence()
-	return silence < maxCongestedSilence && s.conn.lastCongested.since() < silence+congestionGrace
+	return silence < maxCongestedSilence && s.conn.lastCongested.since() < silence+congestionGrace && !s.hasRecovered()
 }
 
 // measureDelay pings the peer in the background, unless a ping is pending or a recent one was late.
@@ -74,12 +74,19 @@ func (m *Manager) watchDelay(s *session) {
 // noteLatePing marks a session as congested, and all direct sessions if the bottleneck is this node's own link.
 func (m *Manager) noteLatePing(late *session) {
 	late.conn.lastLatePing.set()
-	late.conn.lastCongested.set()
+	late.markCongested()
 	if m.lastNotice.since() < noticeInterval {
 		return
 	}
 	direct := m.directSessions()
-	if !shareBottleneck(direct) {
+	lates, prompts := countDelays(direct)
+	if lates < 2 || 2*lates < len(direct) { // that points to the links of those peers
+		return
+	}
+	if prompts >= lates { // so does this, as long as it holds
+		for _, s := range direct {
+			s.conn.doubt.send()
+		}
 		return
 	}
 	m.lastNotice.set()
@@ -88,22 +95,30 @@ func (m *Manager) noteLatePing(late *session) {
 	}
 }
 
-func (s *session) announceCongestedLink() {
+func (s *session) markCongested() {
 	s.conn.lastCongested.set()
+	s.conn.doubt.send()
+}
+
+func (s *session) announceCongestedLink() {
+	s.markCongested()
 	s.sendReceipt(noticeCongestedLink)
 }
 
 // isLinkCongested reports whether this node has recently found its own link congested.
 func (m *Manager) isLinkCongested() bool { return m.lastNotice.since() < congestionGrace }
 
-// shareBottleneck reports whether at least half of the sessions, and at least two, have had a late ping. Fewer point to the
-// links of those peers, which must not delay noticing that another peer is frozen.
-func shareBottleneck(sessions []*session) bool {
-	late := 0
+// countDelays returns how many sessions have recently had a late ping, and how many prompt ones instead.
+func countDelays(sessions []*session) (lates, prompts int) {
 	for _, s := range sessions {
-		if s.conn.lastLatePing.since() < congestionGrace {
-			late++
+		late, prompt := s.conn.lastLatePing.since(), s.conn.lastPrompt.since()
+		switch {
+		case min(late, prompt) >= congestionGrace:
+		case late < prompt:
+			lates++
+		default:
+			prompts++
 		}
 	}
-	return late >= 2 && 2*late >= len(sessions)
+	return lates, prompts
 }

@@ -23,6 +23,20 @@ func (m *Manager) Reconnecting() []identity.ID {
 	return slices.DeleteFunc(peers, func(peer identity.ID) bool { return !m.isReconnecting(peer) })
 }
 
+// ExpectEnd notes that a peer's sessions are about to end on purpose, so that nobody waits for it to reconnect.
+func (m *Manager) ExpectEnd(peer identity.ID) { m.markDropped(peer) }
+
+// markDropped is ExpectEnd, and returns the peer's sessions.
+func (m *Manager) markDropped(peer identity.ID) []*session {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, s := range m.sessions[peer] {
+		s.isDropped = true
+	}
+	delete(m.lost, peer)
+	return slices.Clone(m.sessions[peer])
+}
+
 // isReconnecting reports whether a lost peer may still come back in time. An attempt that has begun in time may finish.
 func (m *Manager) isReconnecting(peer identity.ID) bool {
 	m.mu.Lock()
@@ -43,7 +57,7 @@ func (m *Manager) setRedialling(peer identity.ID, isRedialling bool) {
 
 // mayBeStarved reports whether congestion can explain why a session has ended. The caller must hold m.mu.
 func (m *Manager) mayBeStarved(s *session) bool {
-	if s.isDropped || s.conn.silence() >= maxCongestedSilence {
+	if s.isDropped || s.hasRecovered() || s.conn.silence() >= maxCongestedSilence {
 		return false
 	}
 	if s.conn.lastCongested.since() < congestionGrace || m.isLinkCongested() {

@@ -56,17 +56,27 @@ func TestStarvedConnectionLosesNoVote(t *testing.T) {
 	}
 }
 
-// expectFreezeIsNoticed freezes a member while bo keeps requesting batches, and waits until bo reports it.
-func expectFreezeIsNoticed(t *simulation.T, team []*laptop.Laptop, frozen *laptop.Laptop, limit time.Duration) {
-	bo := team[1]
+// keepRequesting requests batches until the test ends. It returns once they have filled the link.
+func keepRequesting(t *simulation.T, l *laptop.Laptop) {
 	rows, _ := noise(500, 9)
 	go func() {
 		for t.Context().Err() == nil {
-			_, _ = bo.API().Batch(t.Context(), rows, api.Options{}) // only the traffic matters
+			_, _ = l.API().Batch(t.Context(), rows, api.Options{}) // only the traffic matters
 			time.Sleep(time.Second)
 		}
 	}()
 	time.Sleep(20 * time.Second)
+}
+
+// expectFreezeIsNoticed is expectCutIsNoticed while bo keeps requesting batches.
+func expectFreezeIsNoticed(t *simulation.T, team []*laptop.Laptop, frozen *laptop.Laptop, limit time.Duration) {
+	keepRequesting(t, team[1])
+	expectCutIsNoticed(t, team, frozen, limit)
+}
+
+// expectCutIsNoticed cuts a member off, and waits until bo reports it.
+func expectCutIsNoticed(t *simulation.T, team []*laptop.Laptop, frozen *laptop.Laptop, limit time.Duration) {
+	bo := team[1]
 	for _, l := range team {
 		t.Cut(frozen.Host, l.Host)
 	}
@@ -88,6 +98,48 @@ func TestFrozenMemberIsNoticedWhileAnotherLinkIsCongested(t *testing.T) {
 			expectFreezeIsNoticed(t, team, team[2], 30*time.Second)
 		})
 	}
+}
+
+func TestFrozenMemberIsNoticedWhileHalfOfTheOthersAreCongested(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		team := newNoisyTeam(t, false, "ed")
+		congest(t, team[3], team)
+		congest(t, team[4], team)
+		expectFreezeIsNoticed(t, team, team[2], 30*time.Second)
+	})
+}
+
+func TestFrozenMemberIsNoticedOnceCongestionHasEnded(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		team := newNoisyTeam(t, false)
+		bo, cy := team[1], team[2]
+		congest(t, bo, team)
+		rows, _ := noise(500, 9)
+		if _, err := bo.API().Batch(t.Context(), rows, api.Options{Patient: true}); err != nil {
+			t.Fatal(err)
+		}
+		for _, l := range team {
+			t.Delay(bo.Host, l.Host, 0)
+		}
+		time.Sleep(10 * time.Second)
+		expectCutIsNoticed(t, team, cy, 30*time.Second)
+	})
+}
+
+func TestNobodyWaitsForAMemberThatStopsOnACongestedLink(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		team := newNoisyTeam(t, false)
+		bo, cy := team[1], team[2]
+		congest(t, bo, team)
+		keepRequesting(t, bo)
+		time.AfterFunc(time.Second, cy.Stop)
+		start := time.Now()
+		rows, _ := noise(500, 9)
+		batch, err := bo.API().Batch(t.Context(), rows, api.Options{Patient: true})
+		if took := time.Since(start); err != nil || batch.Results[0].Counted != 3 || took > time.Minute {
+			t.Errorf("after %v: %s %v", took, batch.Summary, err)
+		}
+	})
 }
 
 // The limit is below the three minutes after which the simulated connection times out by itself.

@@ -39,8 +39,8 @@ func noise(rows int, seed uint64) (features []api.Features, table string) {
 }
 
 // newNoisyTeam starts four members. If isRelayed is set, only the first can be dialled, so it relays for the others.
-func newNoisyTeam(t *simulation.T, isRelayed bool) (team []*laptop.Laptop) {
-	for i, name := range []string{"ana", "bo", "cy", "di"} {
+func newNoisyTeam(t *simulation.T, isRelayed bool, more ...string) (team []*laptop.Laptop) {
+	for i, name := range append([]string{"ana", "bo", "cy", "di"}, more...) {
 		l := laptop.New(t, name)
 		_, table := noise(300, uint64(i))
 		flags := []string{filepath.Join(t.TempDir(), "own.csv"), "--model", "linear", "--name", name}
