@@ -22,6 +22,7 @@ const Topic = "g"
 type Sessions interface {
 	Tell(peer identity.ID, topic string, packet []byte) // copies the packet, and does not wait
 	Open(ctx context.Context, peer identity.ID) (net.Conn, error)
+	IsCongested(peer identity.ID) bool
 }
 
 // Transport implements memberlist.NodeAwareTransport, with node ids as member names. It never opens a session. Packets to a
@@ -76,8 +77,13 @@ func (t *Transport) DialTimeout(string, time.Duration) (net.Conn, error) { retur
 
 // WriteToAddress sends a packet, or drops it if there is no session. It never returns an error: memberlist would take that
 // for a fault of this node, and would not mark the receiver as dead.
+//
+// It also drops packets on a congested route, as a router would with UDP. Queued, the probes would all fail, and the
+// suspicions and refutations that follow would keep the link congested for good.
 func (t *Transport) WriteToAddress(packet []byte, to memberlist.Address) (time.Time, error) {
-	t.sessions.Tell(identity.ID(to.Name), Topic, packet)
+	if peer := identity.ID(to.Name); !t.sessions.IsCongested(peer) {
+		t.sessions.Tell(peer, Topic, packet)
+	}
 	return time.Now(), nil
 }
 

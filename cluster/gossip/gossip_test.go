@@ -55,10 +55,26 @@ func TestCompressedAndOversizedMessagesAreDropped(t *testing.T) {
 // line records the packets for another node.
 type line struct {
 	gossip.Sessions
-	sent chan []byte
+	sent      chan []byte
+	congested identity.ID
 }
 
+func (l line) IsCongested(peer identity.ID) bool { return peer == l.congested }
+
 func (l line) Tell(_ identity.ID, _ string, packet []byte) { l.sent <- bytes.Clone(packet) }
+
+func TestPacketsAreDroppedOnACongestedRoute(t *testing.T) {
+	wire := line{sent: make(chan []byte, 2), congested: "ben"}
+	transport := gossip.New("ana", wire)
+	for _, peer := range []string{"ben", "cy"} {
+		if _, err := transport.WriteToAddress([]byte(peer), memberlist.Address{Name: peer}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if first := string(<-wire.sent); first != "cy" {
+		t.Errorf("the packet for %s was sent", first)
+	}
+}
 
 func next[T any](t *testing.T, what string, c <-chan T) (value T) {
 	t.Helper()
