@@ -110,10 +110,15 @@ func (d delegate) NotifyLeave(n *memberlist.Node)  { d.update(n, false) }
 
 func (d delegate) update(n *memberlist.Node, online bool) {
 	m := parseMetadata(n)
+	m.Since = time.Now()
+	isConnected := d.c.sessions.IsConnected(m.ID)
 	d.c.mu.Lock()
 	defer d.c.unlockAndNotify()
-	m.Since = time.Now()
-	if before, ok := d.c.alive[m.ID]; ok && online {
+	before, wasAlive := d.c.alive[m.ID]
+	if k := d.c.known[m.ID]; k != nil && online && !wasAlive && !isConnected {
+		k.awaitSession(m.Since)
+	}
+	if wasAlive && online {
 		m.Since = before.Since
 	}
 	if online {
@@ -127,6 +132,14 @@ func (d delegate) update(n *memberlist.Node, online bool) {
 			k.nextDial = time.Time{} // dial the member now, to check that it is really offline
 			time.AfterFunc(shownOffline, d.c.Changed)
 		}
+	}
+}
+
+// awaitSession keeps a member offline that only gossip has revived, since a teammate on a slow link spreads old news. The
+// member had no session at the time checked.
+func (k *peerState) awaitSession(checked time.Time) {
+	if k.isListed() && k.givenUp.IsZero() && k.lastSeen.Before(checked) {
+		k.givenUp = k.Since
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/gorilla/websocket"
 	"github.com/hashicorp/go-msgpack/v2/codec"
@@ -75,6 +76,27 @@ func testForgedAliveMessagesAddNoMembers(t *simulation.T) {
 	}
 	ben.stop(ben.Kill)
 	ana.sees("liar")
+}
+
+func TestStaleAliveMessageLeavesMemberOffline(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		root := t.TempDir()
+		ana, ben, late := start(t, root, "ana"), start(t, root, "ben"), start(t, root, "late")
+		ana.invite(ben, late)
+		ana.sees("ben late")
+		id := ben.Self().ID
+		ben.stop(ben.Kill)
+		ana.sees("late")
+		late.sayAlive(id, 1000, 0)
+		for range 100 {
+			if ana.online() != "late" {
+				t.Fatal("ben is online again")
+			}
+			time.Sleep(100 * time.Millisecond)
+		}
+		start(t, root, "ben")
+		ana.sees("ben late")
+	})
 }
 
 // lie tells all members something about another node.

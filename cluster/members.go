@@ -72,7 +72,7 @@ type peerState struct {
 	nearby       string    // URL found by local discovery; "" once the session has ended
 	lastSeen     time.Time // time of the last session (only the date survives a restart); zero if known only from gossip
 	nextDial     time.Time // when to dial the peer next, if it is not connected by then
-	givenUp      time.Time // when failed dials marked the peer as offline; reset by a new session
+	givenUp      time.Time // since when the peer is offline, whatever memberlist says; reset by a new session
 	tokenChanged bool      // this node has got a new team secret since its last session with the peer
 	sentMetadata bool      // the peer has sent its metadata directly during the current session
 	hasFalsePin  bool      // during the current session, the peer has named an administrator without proof
