@@ -30,9 +30,18 @@ func (m *Manager) Check(idle, timeout time.Duration) {
 
 // CheckPeer pings a direct peer in the background, and closes the session if nothing arrives within timeout. It waits
 // longer if the session has received something within the duration idle, so that the silence lasts idle + timeout.
+//
+// Congestion may be why the peer is in doubt, so it also measures the delay to the peer, or to its relay.
 func (m *Manager) CheckPeer(peer identity.ID, idle, timeout time.Duration) {
-	if s := m.session(peer); s != nil && s.via == "" {
+	s := m.session(peer)
+	if s == nil {
+		return
+	}
+	if s.via == "" {
+		s.measureDelay()
 		s.probe(timeout + max(0, idle-s.conn.silence()))
+	} else if relay := m.session(s.via); relay != nil {
+		relay.measureDelay()
 	}
 }
 

@@ -11,7 +11,9 @@ const (
 )
 
 // hasRecovered reports whether the session has had prompt replies since it was last taken for congested.
-func (s *session) hasRecovered() bool { return s.conn.lastPrompt.since() < s.conn.lastCongested.since() }
+func (s *session) hasRecovered() bool {
+	return s.conn.lastPrompt.since() < s.conn.lastCongested.since()
+}
 
 // watchRecovery looks for prompt replies whenever the session may be congested, until it ends.
 func (s *session) watchRecovery() {
