@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/session"
 )
 
 func TestStaleModelVersionIsIgnored(t *testing.T) {
@@ -33,6 +34,7 @@ func TestStaleModelVersionIsIgnored(t *testing.T) {
 // Teammates can still gossip what a member said before its restart. A node that has just started must not believe them.
 func TestGossipFromBeforeRestartIsIgnored(t *testing.T) {
 	c := &Cluster{roster: roster{alive: map[identity.ID]Member{}, known: map[identity.ID]*peerState{"bo": {met: true}}}}
+	c.sessions = &session.Manager{}
 	gossip := func(version int) func() {
 		meta := fmt.Appendf(nil, `{"version":%d}`, version)
 		return func() { delegate{c: c}.NotifyUpdate(&memberlist.Node{Name: "bo", Meta: meta}) }
