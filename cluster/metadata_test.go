@@ -31,10 +31,14 @@ func TestStaleModelVersionIsIgnored(t *testing.T) {
 	}
 }
 
+func clusterThatMetBo() *Cluster {
+	known := map[identity.ID]*peerState{"bo": {met: true}}
+	return &Cluster{sessions: &session.Manager{}, roster: roster{alive: map[identity.ID]Member{}, known: known}}
+}
+
 // Teammates can still gossip what a member said before its restart. A node that has just started must not believe them.
 func TestGossipFromBeforeRestartIsIgnored(t *testing.T) {
-	c := &Cluster{roster: roster{alive: map[identity.ID]Member{}, known: map[identity.ID]*peerState{"bo": {met: true}}}}
-	c.sessions = &session.Manager{}
+	c := clusterThatMetBo()
 	gossip := func(version int) func() {
 		meta := fmt.Appendf(nil, `{"version":%d}`, version)
 		return func() { delegate{c: c}.NotifyUpdate(&memberlist.Node{Name: "bo", Meta: meta}) }
@@ -75,7 +79,7 @@ func TestStaleLabelsDigestIsIgnored(t *testing.T) {
 }
 
 func TestLateGossipBringsBackNoOldURL(t *testing.T) {
-	c := &Cluster{roster: roster{alive: map[identity.ID]Member{}, known: map[identity.ID]*peerState{"bo": {met: true}}}}
+	c := clusterThatMetBo()
 	c.onMetadata("bo", []byte(`{"version":1,"url":"https://bo.tunnel.test"}`))
 	delegate{c: c}.NotifyUpdate(&memberlist.Node{Name: "bo", Meta: []byte(`{"version":1,"url":"http://10.0.0.2:5001"}`)})
 	if url := c.known["bo"].URL; url != "https://bo.tunnel.test" {
