@@ -218,6 +218,9 @@ func (c *Cluster) IsKnownMember(id identity.ID) bool {
 	return k != nil && !k.lastSeen.IsZero() || slices.ContainsFunc(c.onDisk, func(k contact) bool { return k.ID == id })
 }
 
+// IsConnected reports whether this node has an open session with a member.
+func (c *Cluster) IsConnected(id identity.ID) bool { return c.sessions.IsConnected(id) }
+
 // Name returns the name of a member, or "" if it is not known.
 func (c *Cluster) Name(id identity.ID) string {
 	c.mu.Lock()

@@ -30,6 +30,8 @@ type Voter struct {
 	LacksKeyColumn bool     // the model is much worse without them
 	Gaps           []string // for each row, its weight.Importance.UnmeasuredGap; nil if no row has one
 	Lookup
+
+	wasUnreached bool // see Round.askAgain
 }
 
 // Voted reports whether v voted on a row, and did not fail or abstain.
@@ -119,6 +121,7 @@ func (r *Round) setOutcome(limited context.Context, v *Voter, given []ml.Row, er
 		v.Gaps = unmeasuredGaps(m, given)
 	}
 	v.Down = v.Outcome != api.OK && m.IsDown()
+	v.wasUnreached = isUnreached(v.Outcome, err)
 }
 
 func unmeasuredGaps(m *team.Member, rows []ml.Row) (gaps []string) {

@@ -3,6 +3,7 @@ package team
 import (
 	"context"
 	"errors"
+	"reflect"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -89,4 +90,15 @@ func (t *Team) whileOnline(ctx context.Context, id identity.ID) (context.Context
 		cancel(ErrWentOffline)
 	}()
 	return ctx, func() { cancel(nil) }
+}
+
+// IsBack reports whether a teammate is connected by now, and still has the model that m describes.
+func (m *Member) IsBack() bool {
+	r, isRemote := m.Model.(*remote)
+	if !isRemote || !r.team.Cluster.IsConnected(r.id) {
+		return false
+	}
+	return slices.ContainsFunc(r.team.CurrentView().Members, func(now *Member) bool {
+		return now.ID == r.id && now.Profile != nil && !now.CardPending && reflect.DeepEqual(now.Card.Card, m.Card.Card)
+	})
 }

@@ -142,6 +142,28 @@ func TestNobodyWaitsForAMemberThatStopsOnACongestedLink(t *testing.T) {
 	})
 }
 
+func TestBatchAsksAgainIfAMemberIsBackWithTheSameModel(t *testing.T) {
+	for model, votes := range map[string]int{"linear": 4, "bayes": 3} {
+		simulation.RunCase(t, model, func(t *simulation.T) {
+			team := newNoisyTeam(t, true)
+			bo, cy := team[1], team[2]
+			congest(t, team[0], team)
+			time.AfterFunc(15*time.Second, func() {
+				cy.Stop()
+				time.Sleep(10 * time.Second)
+				if err := cy.Serve("--name", "cy", "--model", model); err != nil {
+					t.Error(err)
+				}
+			})
+			rows, _ := noise(3000, 9)
+			batch, err := bo.API().Batch(t.Context(), rows, api.Options{Patient: true})
+			if err != nil || batch.Results[0].Counted != votes {
+				t.Errorf("%s %v", batch.Summary, err)
+			}
+		})
+	}
+}
+
 // The limit is below the three minutes after which the simulated connection times out by itself.
 func TestFrozenMemberIsNoticedOnACongestedLink(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
