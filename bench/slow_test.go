@@ -60,11 +60,14 @@ func TestFrozenMember(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer last.Signal(syscall.SIGCONT)
+	if _, err := syscall.Wait4(last.Pid, nil, syscall.WUNTRACED, nil); err != nil { // its threads take a moment to stop
+		t.Fatal(err)
+	}
 	var latencies []time.Duration
 	for range 21 {
 		start := time.Now()
-		if !bytes.Contains(get(t, urls[0]+gemRequest), []byte(`"outcome":"timeout"`)) {
-			t.Fatal("the frozen member went offline too early. Was the machine idle?")
+		if reply := get(t, urls[0]+gemRequest); !bytes.Contains(reply, []byte(`"outcome":"timeout"`)) {
+			t.Fatalf("the frozen member has not timed out in request %d: %s", len(latencies)+1, reply)
 		}
 		latencies = append(latencies, time.Since(start).Round(time.Millisecond))
 	}
