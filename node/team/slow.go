@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/ml"
 )
 
 // A Pace remembers whether a member's latest vote missed the default timeout, so that a frozen member costs that
@@ -94,11 +95,15 @@ func (t *Team) whileOnline(ctx context.Context, id identity.ID) (context.Context
 
 // IsBack reports whether a teammate is connected by now, and still has the model that m describes.
 func (m *Member) IsBack() bool {
-	r, isRemote := m.Model.(*remote)
-	if !isRemote || !r.team.Cluster.IsConnected(r.id) {
+	peer, isRemote := m.Model.(peerModel)
+	return isRemote && peer.isConnectedWith(&m.Card.Card)
+}
+
+func (r *remote) isConnectedWith(card *ml.Card) bool {
+	if !r.team.Cluster.IsConnected(r.id) {
 		return false
 	}
 	return slices.ContainsFunc(r.team.CurrentView().Members, func(now *Member) bool {
-		return now.ID == r.id && now.Profile != nil && !now.CardPending && reflect.DeepEqual(now.Card.Card, m.Card.Card)
+		return now.ID == r.id && now.Profile != nil && !now.CardPending && reflect.DeepEqual(&now.Card.Card, card)
 	})
 }
