@@ -158,7 +158,7 @@ func (e *Evaluator) addFile(ctx context.Context, board *validation.LeaderboardBu
 		maps.Copy(tests, kept.Tests)
 		if maps.Copy(tests, settled); !maps.Equal(tests, kept.Tests) {
 			kept.Tests = tests
-			e.team.Update(func(f *team.Facts) { f.Labelled++ })
+			e.team.AddEvidence()
 		}
 	})
 }
@@ -168,7 +168,7 @@ func (e *Evaluator) saveSwaps(board *validation.LeaderboardBuilder) {
 	e.updateResults(func(kept *results) {
 		if swaps := board.UpdateSwaps(kept.Swaps); !maps.Equal(swaps, kept.Swaps) {
 			kept.Swaps = swaps
-			e.team.Update(func(f *team.Facts) { f.Labelled++ })
+			e.team.AddEvidence()
 		}
 	})
 }

@@ -194,12 +194,12 @@ func (k *scorekeeper) measure(ctx context.Context, v *team.View, m *team.Member)
 	if counts {
 		k.recordResult(m, r, predicted, now.Predictions != nil)
 	}
+	if now.Predictions != nil {
+		k.team.AddEvidence() // under k.mu, so that nobody sees the new score beside weights that count as current
+	} else {
+		k.team.Changed()
+	}
 	k.mu.Unlock()
-	k.team.Update(func(f *team.Facts) {
-		if now.Predictions != nil {
-			f.Labelled++ // refit the voting weights with the new predictions
-		}
-	})
 }
 
 // forgetFailure makes a member due again, unless it has answered meanwhile.
