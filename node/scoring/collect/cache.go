@@ -40,6 +40,9 @@ type Query struct {
 	HeldOut func(context.Context, *team.Member) ([]ml.Prediction, error)
 }
 
+// isHeldOutBy reports whether m's votes on q are out-of-fold predictions.
+func (q Query) isHeldOutBy(m *team.Member) bool { return q.HeldOut != nil && m.HasOurFolds() }
+
 // A source is the cache key: who predicted (a member, or the local copy of its model), and on which set of rows.
 type source struct {
 	ID   identity.ID
@@ -172,6 +175,7 @@ func (c *Cache) predictions(ctx context.Context, v *team.View, q Query, m *team.
 	now := record{Model: Hash(m.Card.Card, v.Self.Names.List), Version: m.Version, Votes: map[uint64]ml.Prediction{}}
 	if from.Copy {
 		now.Version = crc32.ChecksumIEEE(m.LentInUse.File)
+		now.Model = Hash(now.Model, q.isHeldOutBy(m)) // its predictions on training rows must not pass for out-of-fold ones
 	} else if m.BlankPersons != "" { // its votes differ once it gets that column
 		now.Version = ^now.Version
 	}
@@ -254,7 +258,7 @@ func quota(m *team.Member, missing, answered int) int {
 
 // fetch returns m's predictions for the rows at the given indexes. After a failure, it has only the first ones, or none.
 func (c *Cache) fetch(ctx context.Context, v *team.View, q Query, m *team.Member, rows []ml.Row, indexes []int) []ml.Prediction {
-	if q.HeldOut != nil && m.HasOurFolds() {
+	if q.isHeldOutBy(m) {
 		ctx, cancel := m.WithTimeout(ctx, c.Limits.Timeout)
 		defer cancel()
 		all, err := q.HeldOut(ctx, m)

@@ -18,6 +18,7 @@ import (
 	"caucus/node/input"
 	"caucus/node/scoring/collect"
 	"caucus/node/team"
+	"caucus/node/vote"
 )
 
 // A model records the number of rows in each request that it gets.
@@ -90,6 +91,35 @@ func TestCollect(t *testing.T) {
 		}
 		if got != c.want {
 			t.Errorf("%s: got %s, want %s", name, got, c.want)
+		}
+	}
+}
+
+// Digests are keyed with the team's token, so right after a join or a removal the same table can look like another one.
+func TestOutOfFoldVotesReplaceThoseOfALentModel(t *testing.T) {
+	var cache collect.Cache
+	lent := &team.LentModel{Model: &model{}}
+	for _, digest := range []string{"keyed with an old token", "the same"} {
+		ana := team.Card{Card: lent.Model.Card(), Digest: "the same", Folds: team.FoldsReady}
+		bo := ana
+		bo.Digest, bo.Lends = digest, true
+		v := team.Build(team.Facts{
+			Self:       cluster.Member{ID: "ana", Online: true},
+			Others:     []cluster.Member{{ID: "bo", Online: true}},
+			Cards:      map[identity.ID]*team.Profile{"ana": team.NewProfile(ana, 0, &model{}), "bo": team.NewProfile(bo, 0, &model{})},
+			LentModels: map[identity.ID]*team.LentModel{"bo": lent},
+		})
+		q := collect.Query{
+			Rows:        input.Rows{Names: input.NamesOf(ana.Columns), Values: []ml.Row{{ml.Number(1)}}},
+			Keys:        []uint64{1},
+			VoteSources: func(m *team.Member) []*team.Member { return []*team.Member{m.VotingWith(m.Lent)} },
+			HeldOut: func(context.Context, *team.Member) ([]ml.Prediction, error) {
+				return []ml.Prediction{{HeldOut: true}}, nil
+			},
+		}
+		got := cache.Ask(t.Context(), v, q)[0][1]
+		if isSameTable := digest == ana.Digest; got.Abstain != "" || (got.Origin == vote.HeldOut) != isSameTable {
+			t.Errorf("with a digest that is %s: %+v", digest, got)
 		}
 	}
 }
