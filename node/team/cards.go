@@ -46,7 +46,8 @@ func encodeGroups(card Card) (text, hash []byte) {
 
 // exchangeCards starts serving this node's card, fetching the other members' cards, and saving them to disk.
 func (t *Team) exchangeCards() {
-	t.Cluster.Handle(topicCard, func(_ context.Context, _ identity.ID, groupsHash []byte) ([]byte, error) {
+	t.Cluster.Handle(topicCard, func(ctx context.Context, from identity.ID, groupsHash []byte) ([]byte, error) {
+		t.awaitTokenOf(ctx, from)
 		reply := cardReply{Card: t.OwnCard()}
 		if _, hash := encodeGroups(reply.Card); bytes.Equal(hash, groupsHash) {
 			reply.Groups, reply.SameGroups = nil, true
@@ -64,6 +65,14 @@ func (t *Team) exchangeCards() {
 		}
 		t.pause(time.Duration(len(v.Members)*len(v.Members)) * 10 * time.Millisecond) // batch the writes of a large team
 	})
+}
+
+// awaitTokenOf waits briefly for this node to take the token of its inviter, whose session begins a moment earlier. Until
+// then, the digests on the card are keyed with the old token, and the same table would look like another one.
+func (t *Team) awaitTokenOf(ctx context.Context, peer identity.ID) {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	t.Await(ctx, func(*View) bool { return t.Cluster.IsTeammate(peer, t.Cluster.TeamTag()) })
 }
 
 func (t *Team) fetchCard(ctx context.Context, m *Member) error {
