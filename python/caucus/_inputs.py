@@ -56,7 +56,7 @@ class InputTable:
         if self._card.get("id_column") and self.count:  # equal parts: a short last one could hide another table's ids
             size = math.ceil(self.count / math.ceil(self.count / size))
         max_bytes = 8 * (BATCH_VALUES if node.password else GUEST_BATCH_VALUES)
-        if self.count > size and self._sparse is None:
+        if self.count > 1 and self._sparse is None:
             self._settle_dates()
         for start in range(0, self.count, size):
             for batch in _parts(self._batch(slice(start, start + size)), max_bytes):

@@ -80,13 +80,16 @@ def test_notebooks_with_other_date_formats_read_the_same_day(share, layout):
 @pytest.mark.parametrize("own, given", [
     ("%m/%d/%Y", "%d/%m/%Y"), ("%d/%m/%Y", "%m-%d-%y"), ("%Y-%m-%d", "%d/%m/%Y"), ("%d/%m/%Y", "%d/%m/%Y"),
 ])
-def test_all_batches_of_a_table_read_one_order(share, own, given):
+@pytest.mark.parametrize("dates", [
+    ["2021-03-10"] * 6000 + ["2021-06-25"], pd.date_range("2020-01-01", "2021-12-01", freq="MS"),
+], ids=["a late day over 12", "monthly"])
+def test_all_batches_of_a_table_read_one_order(share, own, given, dates):
     def numbers(X):
         return (pd.to_datetime(X["day"], format=own) - pd.Timestamp(FIRST_DAY)).dt.days.to_frame()
 
     table = sales(1)
     X = pd.to_datetime(table["day"]).dt.strftime(own).to_frame()
     model = make_pipeline(FunctionTransformer(numbers), Ridge()).fit(X, table["price"])
-    days = pd.to_datetime(pd.Series(["2021-03-10"] * 6000 + ["2021-06-25"], name="day"))
+    days = pd.to_datetime(pd.Series(dates, name="day"))
     predicted = caucus.Regressor(share(model, X, table["price"])).predict(days.dt.strftime(given).to_frame())
     np.testing.assert_allclose(predicted, model.predict(days.dt.strftime(own).to_frame()), rtol=1e-3)
