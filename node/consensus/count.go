@@ -27,8 +27,12 @@ func (r *Round) Count(row int) Result { return r.count(row, r.Ballots(row)) }
 
 // count is Count with the row's ballots. The result does not refer to them.
 func (r *Round) count(row int, ballots []vote.Ballot) Result {
-	result := Result{Row: row, Counted: len(ballots), Anyone: r.combiner.Neutral(ballots)}
-	result.Result = r.combiner.Personal(ballots, result.Anyone)
+	combiner := r.combiner
+	if combiner.Labels == 0 && len(ballots) < len(r.Voters) {
+		combiner.Formula = combiner.Without(r.silentWeight(row), ballots)
+	}
+	result := Result{Row: row, Counted: len(ballots), Anyone: combiner.Neutral(ballots)}
+	result.Result = combiner.Personal(ballots, result.Anyone)
 	result.IsExact = vote.IsSoleCustom(ballots) && !ballots[0].LabelOnly && r.Options.Method != api.Majority
 	if result.IsExact {
 		copy(result.Shares, ballots[0].Probabilities) // normalising has changed the last digits
@@ -39,6 +43,17 @@ func (r *Round) count(row int, ballots []vote.Ballot) Result {
 	result.Gaps = assessment{r, &result}.unmeasuredGaps()
 	result.Doubt = assessment{r, &result}.doubt()
 	return result
+}
+
+// silentWeight returns the weight that a row lacks because members have failed, or were not asked. An abstention does not
+// count, since the validation had those too.
+func (r *Round) silentWeight(row int) (total float64) {
+	for i := range r.Voters {
+		if v := &r.Voters[i]; v.CanVote() && !api.Responded(v.Outcome, v.Down) {
+			total += r.weighed(row, i, vote.Ballot{}).Weight
+		}
+	}
+	return total
 }
 
 // CountAll counts each row.

@@ -7,6 +7,7 @@ import (
 
 	"gonum.org/v1/gonum/floats"
 
+	"caucus/ml"
 	"caucus/node/vote"
 )
 
@@ -89,6 +90,19 @@ func (f Formula) number(ballots []vote.Ballot, weights, parts []float64, ownRowS
 		r.Number = ballots[0].Predicted()
 	}
 	return r
+}
+
+// Without returns the formula for ballots beside which some weight is missing. If that is influential, the margins that were
+// measured for the whole team do not hold, and those of the ballots apply.
+func (f Formula) Without(missing float64, ballots []vote.Ballot) Formula {
+	total := missing
+	for _, b := range ballots {
+		total += b.Weight
+	}
+	if missing > influentialShare*total {
+		f.Margin, f.Spread = 0, ml.Spread{}
+	}
+	return f
 }
 
 // setAgreement sets r.Unanimous, r.Close and r.Agreement. Agreement falls from 1 for equal votes to 0 at a mean deviation
