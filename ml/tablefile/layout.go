@@ -117,7 +117,7 @@ func (t *Reader) open(file io.Reader) error {
 	switch {
 	case err != nil:
 		return err
-	case BeginsParquet(in):
+	case beginsParquet(in):
 		if local, ok := file.(*os.File); ok {
 			return t.openParquet(local, nil)
 		}

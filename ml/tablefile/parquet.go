@@ -36,8 +36,8 @@ var parquetOpener ParquetOpener
 // RegisterParquet lets Open read Parquet. Package parquetfile calls it when it is imported.
 func RegisterParquet(open ParquetOpener) { parquetOpener = open }
 
-// BeginsParquet reports whether in is at the start of a Parquet file.
-func BeginsParquet(in *bufio.Reader) bool { return begins(in, "PAR1\x15") }
+// beginsParquet reports whether in is at the start of a Parquet file.
+func beginsParquet(in *bufio.Reader) bool { return begins(in, "PAR1\x15") }
 
 // parquetRows makes Parquet a source of rows.
 type parquetRows struct {

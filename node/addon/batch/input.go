@@ -1,7 +1,6 @@
 package batch
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -22,10 +21,9 @@ import (
 // Stdin is the path that means standard input.
 const Stdin = "-"
 
-// An openedFile is an opened file, folder or pipe.
+// An openedFile is an opened file or folder, or the copy of a pipe.
 type openedFile struct {
 	file  *os.File
-	pipe  io.Reader // replaces file if that can be read only once
 	size  int64
 	close func()
 }
@@ -49,13 +47,8 @@ func openPath(path string) (*openedFile, error) {
 		in.size = info.Size()
 		return in, nil
 	}
-	pipe := bufio.NewReader(in.file)
-	if tablefile.BeginsParquet(pipe) {
-		defer in.close()
-		return spool(pipe)
-	}
-	in.pipe = pipe
-	return in, nil
+	defer in.close()
+	return spool(in.file)
 }
 
 // explainPath adds advice for paths that Spark and Dask accept.
@@ -70,10 +63,11 @@ func explainPath(path string, err error) error {
 	return err
 }
 
-// spool copies piped Parquet to a temporary file, since its metadata is at the end.
+// spool copies a pipe to a temporary file. Its last row may be the one that shows how to read dates, and Parquet has its
+// metadata at the end.
 func spool(pipe io.Reader) (*openedFile, error) {
-	const failed = "copying the piped Parquet file: %w. Name the file instead, or set TMPDIR"
-	file, err := os.CreateTemp("", "caucus-*.parquet")
+	const failed = "copying the piped file: %w. Name the file instead, or set TMPDIR"
+	file, err := os.CreateTemp("", "caucus-*")
 	if err != nil {
 		return nil, fmt.Errorf(failed, err)
 	}
@@ -91,11 +85,8 @@ func spool(pipe io.Reader) (*openedFile, error) {
 	return in, nil
 }
 
-// rows returns a reader at the first row, which replaces any earlier one. For a pipe, call it only once.
+// rows returns a reader at the first row, which replaces any earlier one.
 func (in *openedFile) rows(layout tablefile.Layout) (*tablefile.Reader, error) {
-	if in.pipe != nil {
-		return tablefile.Open(in.pipe, layout)
-	}
 	if _, err := in.file.Seek(0, io.SeekStart); err != nil {
 		return nil, err
 	}
@@ -105,16 +96,13 @@ func (in *openedFile) rows(layout tablefile.Layout) (*tablefile.Reader, error) {
 
 // excerpt returns nil if the first rows cannot be read. Reading all rows then reports the error.
 func (in *openedFile) excerpt(layout tablefile.Layout) (e *excerpt) {
-	if in.pipe != nil {
-		e, in.pipe = peekExcerpt(in.pipe, layout)
-	} else if _, err := in.file.Seek(0, io.SeekStart); err == nil {
+	if _, err := in.file.Seek(0, io.SeekStart); err == nil {
 		e, _ = readExcerpt(in.file, layout)
 	}
 	return e
 }
 
-// openInput sets j.in. Unless the input is a pipe, it first scans the whole file to detect each column's format, so that
-// all chunks are parsed alike.
+// openInput sets j.in. It first scans the whole file to detect each column's format, so that all chunks are parsed alike.
 func (j *job) openInput(ctx context.Context) (err error) {
 	if j.card.IsImageModel() {
 		return j.openImages(ctx, j.input.file)
@@ -131,15 +119,13 @@ func (j *job) openInput(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	if j.input.pipe == nil {
-		if err := j.checkSheetRows(); err != nil {
-			return err
-		}
-		if err := j.scanInput(); err != nil {
-			return err
-		}
-		j.Layout.Progress = j.Progress("asking")
+	if err := j.checkSheetRows(); err != nil {
+		return err
 	}
+	if err := j.scanInput(); err != nil {
+		return err
+	}
+	j.Layout.Progress = j.Progress("asking")
 	j.in, err = j.input.rows(j.Layout)
 	if err == nil && j.isCompact() {
 		return parquetfile.CheckCopy(j.in)

@@ -10,7 +10,7 @@ import (
 	"caucus/ml/tablefile"
 )
 
-// answerLike writes the answers for a piped file as a sample wants them, and returns them behind all that is said.
+// answerLike writes the answers for a file as a sample wants them, and returns them behind all that is said.
 // Blanks stand for line ends. The team predicts y from x: the first label, with the probabilities 0.1, 0.2 and so on,
 // or 52.5 if it has no labels.
 func answerLike(t *testing.T, sampleText, fileText string, labels []string) string {
@@ -26,7 +26,7 @@ func answerLike(t *testing.T, sampleText, fileText string, labels []string) stri
 	var out strings.Builder
 	s.Say = func(format string, args ...any) { fmt.Fprintf(&out, format+"\n", args...) }
 	s.card = ml.Card{Target: "y", Columns: []ml.Column{{Name: "x"}}}
-	s.input, _ = peekExcerpt(strings.NewReader(lines.Replace(fileText)), tablefile.Layout{})
+	s.input, _ = readExcerpt(strings.NewReader(lines.Replace(fileText)), tablefile.Layout{})
 	answer := []string{"52.5"}
 	if labels != nil {
 		answer = append([]string{"0.1", "0.2", "0.7"}[:len(labels)], labels[0])

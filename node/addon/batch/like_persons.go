@@ -27,11 +27,8 @@ func (j *job) checkPersons(ctx context.Context) error {
 	return j.client.CheckPersons(ctx, slices.DeleteFunc(ids, table.IsMissing))
 }
 
-// distinctCells returns the first distinct cells of an input column. For a pipe, they are those of the excerpt.
+// distinctCells returns the first distinct cells of an input column.
 func (j *job) distinctCells(column int) ([]string, error) {
-	if j.input.pipe != nil {
-		return slices.Clone(j.sample.input.values[column]), nil
-	}
 	rows, err := j.input.rows(j.Layout)
 	if err != nil {
 		return nil, err

@@ -256,11 +256,7 @@ func (j *job) isSavedAs(column int, raw, saved ml.Value) bool {
 	if raw == saved {
 		return true
 	}
-	var form table.Form
-	if j.forms != nil {
-		form = j.forms[column]
-	}
-	cell := plainCell(table.FormatRaw(raw), form)
+	cell := plainCell(table.FormatRaw(raw), j.forms[column])
 	if saved.IsUnknown() {
 		return table.IsMissingNumber(cell)
 	}

@@ -1,8 +1,6 @@
 package batch
 
 import (
-	"bufio"
-	"bytes"
 	"fmt"
 	"io"
 	"os"
@@ -72,18 +70,6 @@ func openExcerpt(path string, layout tablefile.Layout) (*excerpt, error) {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	return e, nil
-}
-
-// peekExcerpt reads an excerpt from the first megabyte of a pipe. It also returns a reader that starts again at the pipe's
-// first byte. The excerpt is nil if that megabyte cannot be parsed on its own.
-func peekExcerpt(pipe io.Reader, layout tablefile.Layout) (*excerpt, io.Reader) {
-	buffered := bufio.NewReaderSize(pipe, 1<<20)
-	start, err := buffered.Peek(buffered.Size())
-	if isCut := err == nil; isCut {
-		start = start[:bytes.LastIndexByte(start, '\n')+1]
-	}
-	e, _ := readExcerpt(bytes.NewReader(start), layout) // the caller's full read reports any error
-	return e, buffered
 }
 
 func readExcerpt(file io.Reader, layout tablefile.Layout) (*excerpt, error) {

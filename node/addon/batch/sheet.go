@@ -38,7 +38,7 @@ func tooManySheetRows() error {
 	return fmt.Errorf("the table %w, which has at most %s with the header", errNoFit, ml.CountRows(excelize.TotalRows))
 }
 
-// checkSheetRows refuses an input with more rows than the requested workbook can have. It reads the input, so that must be no pipe.
+// checkSheetRows refuses an input with more rows than the requested workbook can have.
 func (j *job) checkSheetRows() error {
 	if j.format != workbookFormat {
 		return nil

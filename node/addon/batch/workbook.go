@@ -77,9 +77,7 @@ func (j *job) sheetColumns() []sheetColumn {
 			c.text = textLabels && i >= prediction && i != prediction+1
 			continue
 		}
-		if j.forms != nil {
-			c.form = j.forms[i]
-		}
+		c.form = j.forms[i]
 		k := find(name)
 		c.text = k >= 0 && j.card.Columns[k].Text || textLabels && ml.ColumnKey(name) == ml.ColumnKey(j.card.Target)
 	}
