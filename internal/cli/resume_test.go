@@ -144,6 +144,25 @@ func TestResumeRefusesAFlagWhoseColumnsTheOutputLacks(t *testing.T) {
 	}
 }
 
+func TestEachChunkNamesTheFirstModelOfEachMember(t *testing.T) {
+	var last atomic.Value
+	caucus := playNodeWith(t, api.Card{}, func(q api.Table) any {
+		scored := sayYes(q).(api.ScoredTable)
+		scored.Ensemble = &api.Ensemble{Models: map[string]string{"ana": "2", "bo": "3"}}
+		if q.Members == nil {
+			scored.Ensemble.Models = map[string]string{"ana": "1"}
+		} else if strings.Contains(q.CSV, "last") {
+			last.Store(fmt.Sprint(q.Models))
+		}
+		return scored
+	})
+	putFile(t, "new.csv", "id,x\n"+strings.Repeat("7,a\n", 19_999)+"7,last\n")
+	caucus(0, "consensus new.csv --save out.csv")
+	if got := last.Load(); got != "map[ana:1 bo:3]" {
+		t.Error(got)
+	}
+}
+
 func TestResumeRefusesOtherFlagsAndModels(t *testing.T) {
 	const flags = " --threshold yes=0.2"
 	team := map[string]string{"ana": "1", "bo": "2"}
@@ -158,7 +177,7 @@ func TestResumeRefusesOtherFlagsAndModels(t *testing.T) {
 		"fixed weights":     {flags + " --weights bo=2", team, "predicted without --weights"},
 		"probabilities":     {flags + " --probabilities", team, "predicted without --probabilities"},
 		"a retrained model": {flags, map[string]string{"ana": "1", "bo": "3"}, "bo had another model"},
-		"a member has left": {flags, map[string]string{"ana": "1"}, "bo voted on its rows"},
+		"a member has left": {flags, map[string]string{"ana": "1"}, "bo was asked about its rows"},
 		"a new member":      {flags, map[string]string{"ana": "1", "bo": "2", "cy": "3"}, "without cy"},
 	} {
 		for _, isExternal := range []bool{false, true} {

@@ -238,6 +238,47 @@ func score(t *testing.T, v *team.View, q api.Table) (*api.ScoredTable, error) {
 	return scoredtable.Predict(t.Context(), v, q, consensus.Options{}, 1<<20, func(*consensus.Round) error { return nil })
 }
 
+func TestLaterChunksLeaveOutAChangedModel(t *testing.T) {
+	predict := func(v *team.View, o consensus.Options, earlier map[string]string) *api.ScoredTable {
+		q := api.Table{CSV: "x\n10\n", Models: earlier}
+		got, err := scoredtable.Predict(t.Context(), v, q, o, 1<<20, func(*consensus.Round) error { return nil })
+		if err != nil {
+			t.Fatal(err)
+		}
+		return got
+	}
+	owner := consensus.Options{IsOwner: true}
+	v := teamOf(0, 0.9, 0.8, 0.7)
+	models := predict(v, owner, nil).Ensemble.Models
+	delete(models, "c") // offline at first
+	if got := predict(v, owner, models); got.Rows != "10,yes,1,yes,yes,yes\n" {
+		t.Errorf("with the same models: %q", got.Rows)
+	}
+	models["b"] = "another"
+	if got := predict(v, owner, models); got.Rows != "10,yes,1,yes,,yes\n" || !strings.Contains(got.Votes[1].Reason, "changed its model") {
+		t.Errorf("with another model: %q, %+v", got.Rows, got.Votes[1])
+	}
+	if got := predict(v, consensus.Options{}, models); got.Rows != "10,yes,1,yes,yes,yes\n" {
+		t.Errorf("a guest can test a hash: %q", got.Rows)
+	}
+}
+
+func TestTheTeamsMarginNeedsItsInfluentialVotes(t *testing.T) {
+	const measured, onEachCard = 100, 500
+	failed := map[string]string{"b": "it has failed"}
+	for _, c := range []struct {
+		members int
+		leftOut map[string]string
+		margin  float64
+	}{{3, nil, measured}, {3, failed, onEachCard}, {9, failed, measured}} {
+		v := teamOf(0, slices.Repeat([]says{800}, c.members)...)
+		v.Learned.Margin = measured
+		if got := answer(t, v, 10, consensus.Options{LeftOut: c.leftOut}).Interval; !slices.Equal(got, []float64{800 - c.margin, 800 + c.margin}) {
+			t.Errorf("%+v: %v", c, got)
+		}
+	}
+}
+
 // One of five disagrees. That matters only where it knows such rows.
 func TestBatchFlagsRowsWithRelevantDisagreement(t *testing.T) {
 	got, err := score(t, teamOf(0, 0.2, 1, 1, 1, 1), api.Table{})

@@ -53,8 +53,8 @@ func (r *Round) answerer(m *team.Member) (_ *team.Member, whyNot string) {
 	if r.excludes(m) {
 		return m, "its weight is 0"
 	}
-	if slices.Contains(o.LeftOut, m.Name) {
-		return m, "it did not respond before"
+	if reason := o.LeftOut[m.Name]; reason != "" {
+		return m, reason
 	}
 	if o.Here {
 		m, whyNot = r.View.LocalVoter(m)

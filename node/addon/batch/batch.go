@@ -54,7 +54,7 @@ type job struct {
 	input   *openedFile
 	format  format
 	in      *tablefile.Reader
-	forms   []table.Form // each input column's number or date format; nil if the input is a pipe
+	forms   []table.Form // each input column's number or date format
 	bom     string       // UTF-8 byte order mark to start the output with, or ""
 	out     *os.File     // the output; nil until there is something to write
 	header  []string     // column names of the node's replies
@@ -62,6 +62,8 @@ type job struct {
 	sample  *sample      // the sample submission given by --like, or nil
 	journal *journal     // nil without --check, or when resuming a run that did not use --check
 	summary summary
+
+	models map[string]string // each member's first hash in api.Ensemble.Models; never changed in place
 
 	spelling    ml.Spelling // of the classes in the output
 	hasOwnClass bool        // the resumed output has a class in that spelling
@@ -270,7 +272,7 @@ func (j *job) predictChunks(ctx context.Context) error {
 // newRequest returns a request without rows.
 func (j *job) newRequest() api.Table {
 	return api.Table{
-		Forms: j.forms, Members: j.summary.members, Labels: j.labels, Options: j.options,
+		Forms: j.forms, Members: j.summary.members, Models: j.models, Labels: j.labels, Options: j.options,
 		Probabilities: j.Probabilities, Sure: j.Sure, Exact: j.sample != nil,
 		OwnSpelling: len(j.spelling.Classes) > 0,
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 
@@ -78,6 +79,7 @@ func (j *job) writeReply(result reply) (err error) {
 			return err
 		}
 	}
+	j.rememberModels(result.Ensemble)
 	text, err := j.formatReply(result, rows)
 	if err == nil && j.out == nil {
 		err = j.beginOutput(result.Ensemble, text)
@@ -95,6 +97,15 @@ func (j *job) writeReply(result reply) (err error) {
 		j.summary.addReply(result.ScoredTable, rows)
 	}
 	return err
+}
+
+// rememberModels adds the members that could not vote on earlier chunks to j.models.
+func (j *job) rememberModels(e *api.Ensemble) {
+	if e != nil && e.Models != nil {
+		models := maps.Clone(e.Models)
+		maps.Copy(models, j.models)
+		j.models = models
+	}
 }
 
 // beginOutput opens the output for the first rows that this run has predicted.

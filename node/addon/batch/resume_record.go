@@ -125,7 +125,7 @@ func changedMembers(old, now map[string]string) string {
 		hash, votes := now[name]
 		switch {
 		case !votes:
-			return fmt.Sprintf("%s voted on its rows, and cannot vote now", name)
+			return fmt.Sprintf("%s was asked about its rows, and cannot vote now", name)
 		case hash != "" && old[name] != "" && hash != old[name]:
 			return fmt.Sprintf("%s had another model for its rows", name)
 		}

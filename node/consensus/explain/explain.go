@@ -157,7 +157,12 @@ func (e explainer) askVariants(ctx context.Context, rows []ml.Row) *consensus.Ro
 	o.Internal = true
 	o.WeighAlone = true // like the row to explain
 	o.MinTimeout = max(o.MinTimeout, explanationTimeout)
-	o.LeftOut = e.round.NamesOf(func(v *consensus.Voter) bool { return !api.Responded(v.Outcome, v.Down) })
+	o.LeftOut = map[string]string{}
+	for _, v := range e.round.Voters {
+		if !api.Responded(v.Outcome, v.Down) {
+			o.LeftOut[v.Name] = "it did not respond before"
+		}
+	}
 	varied := consensus.Ask(ctx, e.round.View, input.Rows{Names: e.round.Rows.Names, Values: rows}, o)
 	for i := range varied.Voters {
 		if v := &varied.Voters[i]; v.WasBusyForSome() {

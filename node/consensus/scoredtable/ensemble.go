@@ -30,6 +30,18 @@ func ensembleOf(r *consensus.Round) *api.Ensemble {
 	return e
 }
 
+// changedModels returns the voters whose model is not the one that has predicted a file's earlier rows, as
+// consensus.Options.LeftOut. Their column would otherwise mix the votes of two models.
+func changedModels(view *team.View, earlier map[string]string) map[string]string {
+	changed := map[string]string{}
+	for _, m := range view.Voters {
+		if hash := earlier[m.Name]; hash != "" && m.CanVote() && hash != modelHash(m) {
+			changed[m.Name] = "it has changed its model since the first rows"
+		}
+	}
+	return changed
+}
+
 // modelHash also tells apart two built-in models with equal scores, by how much they rely on each feature.
 func modelHash(m *team.Member) string {
 	hash := m.ModelHash()

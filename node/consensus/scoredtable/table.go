@@ -30,6 +30,9 @@ func Predict(
 	if err != nil {
 		return nil, err
 	}
+	if o.IsOwner { // a guest gets no hashes, and must not test guesses
+		o.LeftOut = changedModels(view, q.Models)
+	}
 	var spelling ml.Spelling
 	if q.OwnSpelling {
 		spelling = view.Schema.Spelling
