@@ -39,6 +39,8 @@ def main(arguments: argparse.Namespace) -> None:
             os.environ["CAUCUS_STATE_DIR"] = os.path.join(folder, "state")
             return Session(shape, jobs, arguments.model, "parquet" if arguments.parquet else "csv").run()
 
+    # Without cached bytecode, each Python process compiles scikit-learn, which takes far longer than the usual job.
+    os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
     adopt_orphans()
     sessions = [run_session(usual) for _ in range(3)]  # short jobs vary, and Python imports some modules on first use
     command = measure(lambda: run("version"), includes_self=False)
