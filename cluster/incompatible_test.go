@@ -125,7 +125,7 @@ func startBehindRelay(t *simulation.T, root string) (ana, cy *node, older tls.Ce
 	cy.sees("ana bo")
 	older = certificateOf(bo, "0.0.1")
 	bo.stop(bo.Close)
-	synctest.Wait()
+	time.Sleep(time.Second) // a relay's news counts only if it is later than cy's own handshake with bo
 	return ana, cy, older
 }
 
