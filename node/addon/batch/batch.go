@@ -80,7 +80,7 @@ type job struct {
 
 // Predict sends every row of f.Data to a node, and writes the predictions. connect returns its client and its card.
 func (f File) Predict(ctx context.Context, connect func() (*api.Client, api.Card, error), o api.Options) error {
-	in, err := openPath(f.Data)
+	in, err := openPath(ctx, f.Data)
 	if err != nil {
 		return err
 	}

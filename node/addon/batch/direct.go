@@ -13,7 +13,7 @@ import (
 // PredictWith is Predict without a node: predict replies to each chunk in turn, as POST /consensus/table would for a
 // model with this card. It prints no summary, and cannot resume.
 func (f File) PredictWith(ctx context.Context, card ml.Card, predict func(api.Table) (api.ScoredTable, error)) error {
-	in, err := openPath(f.Data)
+	in, err := openPath(ctx, f.Data)
 	if err != nil {
 		return err
 	}

@@ -28,7 +28,7 @@ type openedFile struct {
 	close func()
 }
 
-func openPath(path string) (*openedFile, error) {
+func openPath(ctx context.Context, path string) (*openedFile, error) {
 	in := &openedFile{file: os.Stdin, close: func() {}}
 	if path != Stdin {
 		file, err := os.Open(path)
@@ -48,7 +48,7 @@ func openPath(path string) (*openedFile, error) {
 		return in, nil
 	}
 	defer in.close()
-	return spool(in.file)
+	return spool(ctx, in.file)
 }
 
 // explainPath adds advice for paths that Spark and Dask accept.
@@ -65,7 +65,7 @@ func explainPath(path string, err error) error {
 
 // spool copies a pipe to a temporary file. Its last row may be the one that shows how to read dates, and Parquet has its
 // metadata at the end.
-func spool(pipe io.Reader) (*openedFile, error) {
+func spool(ctx context.Context, pipe io.Reader) (*openedFile, error) {
 	const failed = "copying the piped file: %w. Name the file instead, or set TMPDIR"
 	file, err := os.CreateTemp("", "caucus-*")
 	if err != nil {
@@ -78,7 +78,19 @@ func spool(pipe io.Reader) (*openedFile, error) {
 			os.Remove(file.Name())
 		}
 	}}
-	if in.size, err = io.Copy(file, pipe); err != nil {
+	copied := make(chan error, 1)
+	go func() { // a read of standard input cannot be cancelled
+		var err error
+		in.size, err = io.Copy(file, pipe)
+		copied <- err
+	}()
+	select {
+	case err = <-copied:
+	case <-ctx.Done():
+		in.close()
+		return nil, ctx.Err()
+	}
+	if err != nil {
 		in.close()
 		return nil, fmt.Errorf(failed, err)
 	}

@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"context"
 	"errors"
 	"io"
 	"os"
@@ -35,6 +36,16 @@ func TestTheLastRowOfAPipeShowsHowToReadItsFirstChunk(t *testing.T) {
 		return api.ScoredTable{}, errAsked
 	})
 	if !errors.Is(err, errAsked) {
+		t.Error(err)
+	}
+}
+
+func TestCancellingEndsTheWaitForAnOpenPipe(t *testing.T) {
+	pipe, writer := io.Pipe()
+	defer writer.Close()
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if _, err := spool(ctx, pipe); !errors.Is(err, context.Canceled) {
 		t.Error(err)
 	}
 }

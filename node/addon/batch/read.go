@@ -64,7 +64,7 @@ const pageBytes, pagePictures = 256 << 20, 2000
 
 // Read parses an input file as File.Predict does, and returns its rows. The web page requests the predictions itself.
 func Read(ctx context.Context, path string, card api.Card) (*api.File, error) {
-	in, err := openPath(path)
+	in, err := openPath(ctx, path)
 	if err != nil {
 		return nil, err
 	}
