@@ -263,17 +263,18 @@ func TestLaterChunksLeaveOutAChangedModel(t *testing.T) {
 	}
 }
 
-func TestTheTeamsMarginNeedsItsInfluentialVotes(t *testing.T) {
+func TestTheTeamsMarginNeedsTheWeightsThatItWasMeasuredWith(t *testing.T) {
 	const measured, onEachCard = 100, 500
 	failed := map[string]string{"b": "it has failed"}
 	for _, c := range []struct {
 		members int
 		leftOut map[string]string
+		method  string
 		margin  float64
-	}{{3, nil, measured}, {3, failed, onEachCard}, {9, failed, measured}} {
+	}{{3, nil, api.Auto, measured}, {3, failed, api.Auto, onEachCard}, {9, failed, api.Auto, measured}, {3, nil, api.Soft, onEachCard}} {
 		v := teamOf(0, slices.Repeat([]says{800}, c.members)...)
 		v.Learned.Margin = measured
-		if got := answer(t, v, 10, consensus.Options{LeftOut: c.leftOut}).Interval; !slices.Equal(got, []float64{800 - c.margin, 800 + c.margin}) {
+		if got := answer(t, v, 10, consensus.Options{LeftOut: c.leftOut, Method: c.method}).Interval; !slices.Equal(got, []float64{800 - c.margin, 800 + c.margin}) {
 			t.Errorf("%+v: %v", c, got)
 		}
 	}

@@ -100,8 +100,14 @@ func (f Formula) Without(missing float64, ballots []vote.Ballot) Formula {
 		total += b.Weight
 	}
 	if missing > influentialShare*total {
-		f.Margin, f.Spread = 0, ml.Spread{}
+		return f.unmeasured()
 	}
+	return f
+}
+
+// unmeasured drops the margins that were measured with the weights of api.Auto, for a prediction with other weights.
+func (f Formula) unmeasured() Formula {
+	f.Margin, f.Spread = 0, ml.Spread{}
 	return f
 }
 

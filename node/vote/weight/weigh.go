@@ -78,7 +78,9 @@ func (c Combiner) Neutral(ballots []vote.Ballot) vote.Result {
 		return vote.Result{Label: -1, Shares: make([]float64, c.Labels), Weights: make([]float64, len(ballots))}
 	case c.IsFixed && c.Labels > 0 && c.Method == api.Majority:
 		return vote.WeightedMajority(ballots, c.Labels)
-	case c.Labels == 0 || c.Method == api.Auto || c.IsFixed:
+	case c.Labels == 0 && c.Method != api.Auto:
+		return c.unmeasured().Ensemble(ballots)
+	case c.Method == api.Auto || c.IsFixed:
 		return c.Ensemble(ballots)
 	case c.Method == api.Majority:
 		return vote.Majority(ballots, c.Labels)
