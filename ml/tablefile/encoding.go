@@ -22,7 +22,7 @@ func unpack(file *counter) (*bufio.Reader, error) {
 		}
 		return nil, errors.New("the file is empty")
 	}
-	if string(start) != "\x1f\x8b" {
+	if string(start) != gzipMagic {
 		return in, nil
 	}
 	z, err := gzip.NewReader(in)

@@ -98,7 +98,7 @@ func (t *Reader) open(file io.Reader) error {
 		return t.openParts(folder)
 	}
 	in, err := unpack(t.file)
-	for inZip := false; err == nil && begins(in, "PK"); inZip = true {
+	for inZip := false; err == nil && begins(in, zipMagic); inZip = true {
 		var packed []byte
 		if packed, err = io.ReadAll(io.LimitReader(in, maxPacked+1)); err != nil {
 			return err
@@ -126,6 +126,13 @@ func (t *Reader) open(file io.Reader) error {
 	t.needsBOM = hasBOM(in)
 	return t.openText(in)
 }
+
+// BeginsText reports whether Open would read a file as it is: it is not compressed, a workbook or Parquet.
+func BeginsText(in *bufio.Reader) bool {
+	return !begins(in, gzipMagic) && !begins(in, zipMagic) && !beginsParquet(in)
+}
+
+const gzipMagic, zipMagic = "\x1f\x8b", "PK"
 
 func begins(in *bufio.Reader, with string) bool {
 	start, _ := in.Peek(len(with))

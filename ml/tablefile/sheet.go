@@ -2,6 +2,7 @@ package tablefile
 
 import (
 	"errors"
+	"io"
 
 	"caucus/internal/advice"
 )
@@ -14,6 +15,8 @@ type Sheet interface {
 	Progress() float64
 	// HasFractions reports whether a column has so far had a cell that shows 0.12 as 12%.
 	HasFractions(column int) bool
+	// Names returns the name of this sheet, and those of all sheets of its workbook.
+	Names() (own string, all []string)
 }
 
 // A SheetOpener opens the named sheet of a workbook, which may decompress to limit bytes. Without a name, it looks for the
@@ -24,6 +27,16 @@ var sheetOpener SheetOpener
 
 // RegisterXLSX lets Open read Excel workbooks. Package xlsxfile calls it when it is imported.
 func RegisterXLSX(open SheetOpener) { sheetOpener = open }
+
+// Sheets returns the sheets of a workbook, and the one that Open reads by default. That one need not have a table.
+func Sheets(file io.Reader) (all []string, chosen string, err error) {
+	t := &Reader{file: &counter{Reader: file}}
+	err = t.open(t.file)
+	if sheet, ok := t.source.(sheetRows); ok {
+		chosen, all = sheet.Names()
+	}
+	return all, chosen, err
+}
 
 // sheetRows makes a Sheet a source of rows.
 type sheetRows struct{ Sheet }

@@ -56,6 +56,7 @@ const (
 type Question struct {
 	Features  *Features  `json:"features,omitempty" description:"one input row: an object by feature name, or a list in the order of the node's features"`
 	Instances []Features `json:"instances,omitempty" description:"many input rows, instead of features"`
+	Columns   []string   `json:"columns,omitempty" description:"the feature names of instances that are lists; by default the node's features, in its order"`
 	Originals *Features  `json:"originals,omitempty" description:"the text that each value of features was parsed from, for external models"`
 	Options
 
@@ -148,6 +149,8 @@ type Consensus struct {
 	ElapsedMS float64 `json:"elapsed_ms" description:"duration of the vote in milliseconds"`
 
 	Uncalibrated float64 `json:"uncalibrated,omitempty" description:"the votes' weighted mean probability of the predicted class, if calibration changes its whole percentage"`
+
+	Revision string `json:"revision,omitempty" description:"with the option show: the revision of GET /card that has made this prediction"`
 
 	Explanation *Explanation `json:"explanation,omitempty" description:"with the option why: Shapley values"`
 

@@ -22,6 +22,8 @@ type Labels struct {
 
 	Leaves string `json:"leaves,omitempty" description:"what teammates get of these rows, if here is false"`
 
+	Rounds map[string]string `json:"rounds,omitempty" description:"the true label of each recent prediction that has one, by the id of its round"`
+
 	Withheld int `json:"withheld,omitempty" description:"number of rows that were labelled while here was true, and stay on this machine until POST /labels/share; 0 while here is true"`
 
 	Shared    int `json:"shared,omitempty" description:"number of this node's rows that members can fetch with their targets"`

@@ -1,5 +1,8 @@
 package api
 
+// PreviewRows is the maximum length of each list in a TablePreview.
+const PreviewRows = 10
+
 // A TablePreview has what a client needs to display a ScoredTable without parsing its CSV.
 type TablePreview struct {
 	Columns        []string     `json:"columns" description:"names of the input's columns"`

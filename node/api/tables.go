@@ -28,6 +28,10 @@ type Table struct {
 	// Forms. The reply then has neither the input's columns nor Doubt.Why.
 	Header []string `json:"-"`
 	Raw    []ml.Row `json:"-"`
+
+	// InProcess says that the node itself has cut this chunk from an upload. Only Members then get its rows, Models counts
+	// for a guest too, and the reply has Confidence and Revision.
+	InProcess bool `json:"-"`
 }
 
 // TableMeta accompanies Table.Raw in the columnar format.
@@ -86,6 +90,9 @@ type ScoredTable struct {
 	Preview *TablePreview `json:"preview,omitempty" description:"some rows for display, if requested"`
 
 	Ensemble *Ensemble `json:"ensemble,omitempty" description:"what has predicted the rows; compare it before you join the replies of two runs"`
+
+	Confidence [][]string `json:"-"` // more columns for the header and for each row
+	Revision   string     `json:"-"` // see Card.Revision
 }
 
 // An Ensemble is the options and the models that have predicted a table.

@@ -109,7 +109,7 @@ func (t *TableReader) unnamedTarget() int {
 	return t.names.Find("y")
 }
 
-// ReadFile converts an uploaded table to plain CSV. The web page needs that, since a browser can parse few file formats.
+// ReadFile converts an uploaded table to plain CSV.
 func ReadFile(r io.Reader) (*api.File, error) {
 	file, err := io.ReadAll(r)
 	if err != nil {

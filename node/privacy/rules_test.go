@@ -64,7 +64,7 @@ var rules = map[string]map[string]rule{
 	"team.LeakCheck":       {"Leak": setting, "Cells": digest, "Loss": digits(2)}, // see also TestColumnDigestIgnoresOnlyDroppedCells
 	"api.Card": {
 		"Name": name, "Version": setting, "For": setting, "Role": setting, "ID": name, "PersonColumn": name, "Classes": label,
-		"Unconfirmed": label,
+		"Unconfirmed": label, "Voters": setting, "Recipients": name, "Revision": setting,
 	},
 	"ml.Card": {
 		"Kind": setting, "Asks": setting, "PatienceS": setting, "MaxRows": setting, "Least": setting,
@@ -128,7 +128,7 @@ func ofReply(answers string) map[string]rule {
 	}{
 		{answers, answer},
 		{"Node Name Model Members Missing Target Column Lacks Without", name},
-		{"Round Method Status Outcome Invited MS ElapsedMS Background", setting},
+		{"Round Method Status Outcome Invited MS ElapsedMS Background Revision", setting},
 		{"UntrimmedWeight", never},                              // only the owner gets it
 		{"Notes Summary Reason Doubt Why Abstain Text", common}, // sentences
 	} {

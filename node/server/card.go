@@ -1,20 +1,52 @@
 package server
 
 import (
+	"context"
+	"fmt"
+	"hash/maphash"
 	"slices"
+	"strconv"
+	"time"
 
 	"github.com/gin-gonic/gin"
 
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/consensus/scoredtable"
+	"caucus/node/privacy"
 	"caucus/node/team"
 )
 
 // card serves GET /card, the model card: its features and classes. Clients without the password get it redacted.
 func (s *Server) card(c *gin.Context) (any, error) {
-	v := s.viewFor(c, s.Team.CurrentView())
+	s.CountSent(c, api.SentCards, 1)
+	return s.cardOf(c, s.Team.CurrentView(), c.Request.URL.Query().Has("told")), nil
+}
+
+// cardFeed sends the card whenever it changes. It is redacted, since the web UI sends rows built from it to members.
+func (s *Server) cardFeed(c *gin.Context) Feed {
+	const pause = 200 * time.Millisecond // views come in bursts
+	return func(ctx context.Context, send func(string, any) bool) {
+		for {
+			v := s.Team.CurrentView()
+			if send("card", s.cardOf(c, v, true)) {
+				s.CountSent(c, api.SentCards, 1)
+			}
+			select {
+			case <-ctx.Done():
+				return
+			case <-v.Replaced():
+				time.Sleep(pause)
+			}
+		}
+	}
+}
+
+// cardOf returns the card for a request's client. With redact, even the owner gets no rare category or exact range.
+func (s *Server) cardOf(c *gin.Context, v *team.View, redact bool) api.Card {
+	v = s.viewFor(c, v)
 	card, isOwner := v.Self.Card.Card, s.HasPassword(c.Request)
-	whole := isOwner && !c.Request.URL.Query().Has("told") // ?told asks for the redacted card: the web UI sends rows built from it to members
+	whole := isOwner && !redact
 	if v.Schema != v.Self.Profile {
 		card.Columns, card.LeftOut = v.Schema.Columns, v.Schema.LeftOut
 	} else if whole {
@@ -42,8 +74,30 @@ func (s *Server) card(c *gin.Context) (any, error) {
 		reply.Others = othersColumns(v.Asked)
 		reply.PersonColumn = s.Persons.Column
 	}
-	s.CountSent(c, api.SentCards, 1)
-	return reply, nil
+	reply.Revision = s.revision(v.Asked)
+	if !s.Here {
+		reply.Recipients = privacy.Recipients(v.Asked, isOwner)
+	}
+	for _, m := range v.Asked.Voters {
+		if m.CanVote() {
+			reply.Voters++
+		}
+	}
+	return reply
+}
+
+// revision hashes what a prediction depends on, apart from its row and options. The seed is secret, so a guest cannot
+// test guesses about the models.
+func (s *Server) revision(v *team.View) string {
+	var h maphash.Hash
+	h.SetSeed(s.revisionSeed)
+	fmt.Fprintf(&h, "%.2f", v.OwnValidation.SelfWeight)
+	for _, m := range v.Voters {
+		if m.CanVote() {
+			fmt.Fprintf(&h, " %s %s %.2f %t %t", m.ID, scoredtable.ModelHash(m), m.Learned, m.Online, m.IsDown())
+		}
+	}
+	return strconv.FormatUint(h.Sum64(), 36)
 }
 
 // othersColumns returns the columns that teammates' models use and this node's model does not. Columns that are constant in

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/gin-gonic/gin"
@@ -15,8 +14,6 @@ import (
 	"caucus/node/consensus"
 	"caucus/node/consensus/explain"
 	"caucus/node/consensus/reply"
-	"caucus/node/consensus/scoredtable"
-	"caucus/node/note"
 	"caucus/node/team"
 )
 
@@ -131,47 +128,6 @@ func (s *Server) awaitEvaluation(c *gin.Context, o *consensus.Options, wait time
 	return s.viewFor(c, v).Asked
 }
 
-// consensusTable predicts each row of a CSV file.
-func (s *Server) consensusTable(c *gin.Context) (any, error) {
-	table, notes, err := decodeTable(c)
-	if err != nil {
-		return nil, err
-	}
-	if err := s.checkLinks(c, table.Pictures); err != nil {
-		return nil, err
-	}
-	if err := s.shrinkImages(c, table.Pictures); err != nil {
-		return nil, err
-	}
-	maxBytes := maxTableReply
-	if !s.HasPassword(c.Request) {
-		maxBytes = maxPublicTableReply
-		lines := max(strings.Count(table.CSV, "\n"), strings.Count(table.CSV, "\r"))
-		rows := max(len(table.Raw), lines-1) // one line is the header
-		if rows > maxPublicRows {
-			return nil, tooManyRows(rows, maxPublicRows)
-		}
-		if err := s.reserveRows(c, rows, rowBytes(s.Team.CurrentView(), 0)); err != nil {
-			return nil, err
-		}
-	}
-	o, err := s.ParseOptions(c, &table.Options, c.Request.URL.Query())
-	if err != nil {
-		return nil, err
-	}
-	o.Explain = false // the reply has no place for it
-	v := s.AwaitWeights(c, &o)
-	scored, err := scoredtable.Predict(c.Request.Context(), v, table, o, maxBytes, func(r *consensus.Round) error {
-		_, err := s.finishRound(c, r, table.Quorum)
-		return err
-	})
-	if err != nil {
-		return nil, err
-	}
-	scored.AddNotes(note.Warnings(append(notes, ignoredParameters(c.Request.URL.Query())...)...)...)
-	return scored, nil
-}
-
 // finishRound records a round in the counters and the history, and returns its reply if it has one row. It fails if fewer
 // than quorum members voted.
 func (s *Server) finishRound(c *gin.Context, r *consensus.Round, quorum int) (answer *api.Consensus, err error) {
@@ -180,6 +136,9 @@ func (s *Server) finishRound(c *gin.Context, r *consensus.Round, quorum int) (an
 		result := r.Count(0)
 		answer = reply.Consensus(r, result)
 		isTie = result.Tie
+		if r.Options.Show {
+			answer.Revision = s.revision(r.View)
+		}
 	}
 	if answer != nil && r.Options.Explain {
 		explain.Add(c.Request.Context(), r, answer)

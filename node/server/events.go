@@ -37,24 +37,53 @@ func sendEvent(c *gin.Context, name string, body any) {
 	c.Writer.Flush()
 }
 
-// events streams the members, the weights, the recent rounds and the feeds of the add-ons to the web UI. It checks for changes
-// once a second.
+// events streams the card, the members, the weights, the recent rounds and the feeds of the add-ons to the web UI.
 func (s *Server) events(c *gin.Context) (any, error) {
 	s.Team.Cluster.RedialSoon() // whoever opens the web UI expects to see the members that are back
 	core := func(ctx context.Context, send func(string, any) bool) {
 		for tick := time.Tick(time.Second); ctx.Err() == nil; {
 			send("members", s.Members(ctx))
 			send("weights", s.weightsForPage(c))
-			if rounds := s.Recent.List(s.Team.CurrentView(), 20); len(rounds) > 0 {
-				send("rounds", rounds)
-			}
+			send("rounds", s.Recent.List(s.Team.CurrentView(), 20))
 			select {
 			case <-ctx.Done():
 			case <-tick:
 			}
 		}
 	}
-	return nil, s.ServeFeeds(c, append([]Feed{core}, s.Feeds...)...)
+	s.ServeFeeds(c, append([]Feed{s.cardFeed(c), core}, s.Feeds...)...)
+	return nil, nil
+}
+
+// guestEvents is events for a page without the password. With ?follow=false, or if too many guests have a stream, it
+// ends after the first event of each feed.
+func (s *Server) guestEvents(c *gin.Context) (any, error) {
+	defer s.guestStreams.Add(-1)
+	follows := s.guestStreams.Add(1) <= MaxGuestStreams && c.Query("follow") != "false"
+	feeds := []Feed{s.cardFeed(c)}
+	for _, feedFor := range s.GuestFeeds {
+		feeds = append(feeds, feedFor(c))
+	}
+	if !follows {
+		feeds = []Feed{firstEvents(feeds)}
+	}
+	s.ServeFeeds(c, feeds...)
+	return nil, nil
+}
+
+// firstEvents returns a feed with one event of each of the given ones, and then the event "end".
+func firstEvents(feeds []Feed) Feed {
+	return func(ctx context.Context, send func(string, any) bool) {
+		for _, feed := range feeds {
+			once, stop := context.WithCancel(ctx)
+			feed(once, func(name string, body any) bool {
+				defer stop()
+				return send(name, body)
+			})
+			stop()
+		}
+		send("end", nil)
+	}
 }
 
 type monitorQuery struct {
@@ -74,16 +103,12 @@ func (s *Server) monitor(c *gin.Context) (any, error) {
 		return nil, nil
 	}
 	s.Team.Changed() // weights are reported only while somebody watches
-	untilStop, end := context.WithCancel(c.Request.Context())
-	defer end()
-	c.Request = c.Request.WithContext(untilStop)
-	return nil, s.ServeFeeds(c, func(ctx context.Context, send func(string, any) bool) {
+	s.ServeFeeds(c, func(ctx context.Context, send func(string, any) bool) {
 		for ctx.Err() == nil {
 			events, more := reader.Read()
 			for _, e := range events {
 				send("event", e)
 				if e.Kind == api.EventStop && !e.Past {
-					end()
 					return
 				}
 			}
@@ -93,6 +118,7 @@ func (s *Server) monitor(c *gin.Context) (any, error) {
 			}
 		}
 	})
+	return nil, nil
 }
 
 // weightsForPage returns what GET /weights does. In a class it returns the current weights without calling Await, which would

@@ -25,25 +25,24 @@ const MaxGuestStreams = 64
 // isFeedKey marks the gin.Context of a request that ServeFeeds has answered.
 const isFeedKey = "feed"
 
-// ServeFeeds sends the events of all feeds as one stream, until the client goes or stops reading.
-func (s *Server) ServeFeeds(c *gin.Context, feeds ...Feed) error {
-	if !s.HasPassword(c.Request) {
-		defer s.guestStreams.Add(-1)
-		if s.guestStreams.Add(1) > MaxGuestStreams {
-			return problem(http.StatusTooManyRequests, fmt.Sprintf("this node already streams events to %d guests: try again in a minute", MaxGuestStreams))
-		}
-	}
+// ServeFeeds sends the events of all feeds as one stream, until the first feed returns, or the client goes or stops reading.
+// That also ends the request's context. The first feed runs on the caller's goroutine.
+func (s *Server) ServeFeeds(c *gin.Context, feeds ...Feed) {
 	c.Set(isFeedKey, true)
+	ctx, cancel := context.WithCancel(c.Request.Context())
+	c.Request = c.Request.WithContext(ctx)
+	events := make(chan string)
 	var running sync.WaitGroup
 	defer running.Wait()
-	ctx, cancel := context.WithCancel(c.Request.Context())
 	defer cancel()
-	events := make(chan string)
-	for _, feed := range feeds {
+	running.Go(func() {
+		defer cancel()
+		s.writeEvents(c, events)
+	})
+	for _, feed := range feeds[1:] {
 		running.Go(func() { feed(ctx, sendChanges(ctx, events)) })
 	}
-	s.writeEvents(c, events)
-	return nil
+	feeds[0](ctx, sendChanges(ctx, events))
 }
 
 // sendChanges returns the send function for one Feed.

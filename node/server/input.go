@@ -37,6 +37,10 @@ func (s *Server) questionRows(c *gin.Context, v *team.View) (q api.Question, ask
 	case q.Features != nil:
 		q.Features.SetOriginals(q.Originals)
 		features = []api.Features{*q.Features}
+	case q.Columns != nil && len(q.Instances) > 0 && q.Instances[0].ByName == nil && !v.Schema.IsImageModel():
+		asked, err = s.namedLists(c, v, q.Columns, q.Instances)
+		asked.Notes = append(asked.Notes, q.Notes...)
+		return q, asked, err
 	case len(q.Instances) == 0 && v.Schema.IsImageModel():
 		return q, asked, errors.New(howToAsk)
 	case len(q.Instances) == 0:
@@ -52,6 +56,21 @@ func (s *Server) questionRows(c *gin.Context, v *team.View) (q api.Question, ask
 		err = fmt.Errorf("without the password, this row is too large to explain: send at most %d KB, or leave out why", maxPublicWhyBytes>>10)
 	}
 	return q, asked, err
+}
+
+// namedLists converts instances whose values are in the order of columns.
+func (s *Server) namedLists(c *gin.Context, v *team.View, columns []string, instances []api.Features) (input.Rows, error) {
+	rows := make([]ml.Row, len(instances))
+	for i, instance := range instances {
+		if len(instance.List) != len(columns) || len(columns) == 0 {
+			return input.Rows{}, fmt.Errorf("row %d must be a list with one value for each of the %d columns", i+1, len(columns))
+		}
+		rows[i] = instance.List
+	}
+	if err := s.admitTable(c, v, len(rows), slices.Values(columns)); err != nil {
+		return input.Rows{}, err
+	}
+	return input.ReadColumns(v.Schema.Card.Card, v.Schema.Names, columns, rows)
 }
 
 // readQuestion reads a prediction request from the URL, a form or a JSON body. Options in the URL apply in all three cases.

@@ -24,7 +24,9 @@ const (
 	maxBytesInProgress  = 2 * slot        // for each of Server.guestBytes and imageBytes
 	admissionTimeout    = 5 * time.Second // how long a larger request without the password waits for its turn
 	bodyTimeout         = 10 * time.Second
-	replyTimeout        = 3 * time.Minute // includes the time to ask all members
+	uploadTimeout       = time.Hour
+	uploadIdleTimeout   = 30 * time.Second // for a guest's upload that sends nothing
+	replyTimeout        = 3 * time.Minute  // includes the time to ask all members
 )
 
 // limit is the middleware that bounds the size and duration of a request, and the bytes of all requests in progress.
@@ -32,7 +34,8 @@ func (s *Server) limit(c *gin.Context) {
 	size, maxBytes, timeout := c.Request.ContentLength, int64(maxBody), replyTimeout
 	budget, wait := s.imageBytes, admissionTimeout
 	var cost int64
-	if !s.HasPassword(c.Request) {
+	isGuest := !s.HasPassword(c.Request)
+	if isGuest {
 		maxBytes, timeout = maxPublicBody, bodyTimeout
 		if v := s.Team.CurrentView(); v.MayBeBusy() || v.TakesPersons() { // else spare the copy of the request
 			c.Request = c.Request.WithContext(queue.AsGuest(c.Request.Context()))
@@ -40,8 +43,11 @@ func (s *Server) limit(c *gin.Context) {
 		budget = s.guestBytes
 		cost = s.guestCost(c)
 		defer s.releaseRows(c)
-	} else if maxUpload := s.maxUpload(c); maxUpload > 0 {
-		maxBytes, timeout = maxUpload, time.Hour
+	}
+	maxUpload := s.maxUpload(c, isGuest)
+	if maxUpload > 0 {
+		maxBytes, timeout = maxUpload, uploadTimeout
+		cost = 0
 	}
 	if size != 0 && s.isImageForm(c) {
 		maxBytes, timeout, wait = maxImageBody, imageTimeout, replyTimeout
@@ -65,6 +71,9 @@ func (s *Server) limit(c *gin.Context) {
 	defer connection.SetWriteDeadline(time.Time{})
 	body := c.Request.Body
 	c.Request.Body = http.MaxBytesReader(c.Writer, body, maxBytes)
+	if isGuest && maxUpload > 0 {
+		c.Request.Body = &idleLimited{ReadCloser: c.Request.Body, connection: connection, end: time.Now().Add(timeout)}
+	}
 	c.Next()
 	c.Request.Body = body // only if its own body is unread does net/http wait before it closes, so that a refusal arrives
 }
@@ -124,11 +133,16 @@ func acquire(ctx context.Context, budget *semaphore.Weighted, cost int64, wait t
 	return budget.Acquire(ctx, cost) == nil
 }
 
-// maxUpload returns the limit that the request's route has set with [Route.Upload] or [Route.RemoteUpload], or 0.
-func (s *Server) maxUpload(c *gin.Context) int64 {
-	for _, r := range s.routes {
+// maxUpload returns the limit that the request's route has set with [Route.Upload] and the like, or 0.
+func (s *Server) maxUpload(c *gin.Context, isGuest bool) int64 {
+	if c.Request.ContentLength == 0 {
+		return 0
+	}
+	for _, r := range s.uploadRoutes {
 		switch {
-		case r.maxUpload == 0 || !r.matches(c):
+		case !r.matches(c):
+		case isGuest:
+			return r.maxGuest
 		case s.IsLocal(c.Request):
 			return r.maxUpload
 		default:

@@ -29,6 +29,7 @@ type Route struct {
 	sendError    func(*gin.Context, error)
 	maxUpload    int64 // size limit of a request body from the node's owner on localhost; 0 means the usual limit
 	maxRemote    int64 // the same for the owner elsewhere, or behind a proxy
+	maxGuest     int64 // the same for a client without the password
 
 	tag     Tag
 	summary string // text for /docs; a route without one is not listed
@@ -71,6 +72,13 @@ func (r *Route) RemoteUpload(maxBytes int64) *Route {
 	return r
 }
 
+// GuestUpload raises the body limit to maxBytes for a client without the password. Such a request takes none of the guests'
+// slots, so its handler must limit their disk space and memory. Call [Route.Upload] too.
+func (r *Route) GuestUpload(maxBytes int64) *Route {
+	r.maxGuest = maxBytes
+	return r
+}
+
 func (r *Route) matches(c *gin.Context) bool {
 	return r.path == c.FullPath() && r.method == c.Request.Method
 }
@@ -78,6 +86,9 @@ func (r *Route) matches(c *gin.Context) bool {
 func (s *Server) mountRoutes(g *gin.Engine) {
 	for _, r := range s.routes {
 		g.Handle(r.method, r.path, s.authorize(r.access), adapt(r.handle, r.sendError))
+		if r.maxUpload > 0 {
+			s.uploadRoutes = append(s.uploadRoutes, r)
+		}
 	}
 }
 
@@ -143,6 +154,7 @@ func (s *Server) addCoreRoutes() {
 		"Replace the password and the token derived from it. The node keeps its identity and its team.")
 	s.Route("GET /events", Owner, s.events)
 	s.Route("POST /events", Owner, s.events) // Cloudflare's quick tunnels buffer an event stream in reply to a GET
+	s.Route("POST /events/public", Public, s.guestEvents)
 	s.Route("GET /monitor", Owner, s.monitor).Query(monitorQuery{}).Doc(TagTeam, nil, streamOf{api.Event{}},
 		"Stream this node's recent and new events, such as joins, votes and gossiped rounds, as server-sent events.")
 	s.Route("POST /monitor", Owner, s.monitor).Query(monitorQuery{}).Doc(TagTeam, nil, streamOf{api.Event{}},

@@ -9,6 +9,7 @@ package server
 import (
 	"context"
 	"fmt"
+	"hash/maphash"
 	"net/http"
 	"strings"
 	"sync/atomic"
@@ -55,7 +56,9 @@ type Server struct {
 	StopOnly       func()          // in the demo, where Stop stops all nodes, stops only this one
 
 	routes       []*Route
+	uploadRoutes []*Route // those of routes that take a larger body
 	metrics      *metrics
+	revisionSeed maphash.Seed
 	guestStreams atomic.Int32        // number of open event streams of clients without the password
 	guestBytes   *semaphore.Weighted // bounds the requests in progress of clients without the password
 	tableBytes   *semaphore.Weighted // bounds the tables that those requests expand to
@@ -66,6 +69,7 @@ type Server struct {
 type Hooks struct {
 	OnRound      []func()                              // called after each ensemble prediction that somebody has requested
 	Feeds        []Feed                                // add events to /events
+	GuestFeeds   []func(*gin.Context) Feed             // add one kind of event each to /events/public
 	OnAwait      []func() (done func())                // called when Server.Await begins to wait; done is called when the wait ends
 	OnRemove     []func(nameOrID string) (found bool)  // called to forget a removed member
 	OnLeave      []func(context.Context) (note string) // called before this node leaves its team, while the members can still be reached
@@ -78,6 +82,7 @@ type Hooks struct {
 // Handler returns the handler for all of the node's routes and its web UI. Call it once, after the add-ons have started.
 func (s *Server) Handler() http.Handler {
 	s.metrics = newMetrics(s)
+	s.revisionSeed = maphash.MakeSeed()
 	s.guestBytes = semaphore.NewWeighted(maxBytesInProgress)
 	s.tableBytes = semaphore.NewWeighted(maxPublicTableBytes)
 	s.imageBytes = semaphore.NewWeighted(maxBytesInProgress)

@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/gin-gonic/gin"
 
@@ -36,4 +37,22 @@ func DecodeTest(c *gin.Context) (table api.TestTable, err error) {
 	err = api.ParseJSON(header, &table)
 	table.CSV = rows
 	return table, err
+}
+
+// idleLimited is a request body that fails if its client pauses for uploadIdleTimeout, or is not done at the time end.
+type idleLimited struct {
+	io.ReadCloser
+	connection *http.ResponseController
+	end        time.Time
+	err        error
+}
+
+func (r *idleLimited) Read(p []byte) (n int, err error) {
+	if r.err != nil { // a new deadline would extend the wait, or cancel a request that is complete
+		return 0, r.err
+	}
+	timeout := min(uploadIdleTimeout, time.Until(r.end))
+	_ = r.connection.SetReadDeadline(time.Now().Add(timeout)) // fails only for in-memory connections
+	n, r.err = r.ReadCloser.Read(p)
+	return n, r.err
 }

@@ -22,6 +22,8 @@ func init() { tablefile.RegisterXLSX(open) }
 
 // sheetRows reads the rows of one sheet.
 type sheetRows struct {
+	name     string
+	siblings []string // the names of all sheets
 	rows     *excelize.Rows
 	line     int
 	last     int  // number of the last row, according to the file
@@ -82,10 +84,13 @@ func newSheetRows(f *excelize.File, sheet string) (*sheetRows, error) {
 	}
 	props, err := f.GetWorkbookProps()
 	return &sheetRows{
+		name: sheet, siblings: f.GetSheetList(),
 		rows: rows, last: last, from1904: props.Date1904 != nil && *props.Date1904,
 		merged: mergedCells(f, sheet), above: map[int]merged{}, fractions: map[int]bool{},
 	}, err
 }
+
+func (s *sheetRows) Names() (own string, all []string) { return s.name, s.siblings }
 
 // findSheet returns the index of the first sheet with a table. It skips hidden sheets and cover sheets, which are much
 // shorter and have hardly any data rows.

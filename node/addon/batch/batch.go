@@ -76,6 +76,8 @@ type job struct {
 
 	images   []images.File // one image per input row, if the team predicts from images
 	progress func(part float64)
+
+	shortenNames func(text string) string // removes a temporary folder from the images' paths; may be nil
 }
 
 // Predict sends every row of f.Data to a node, and writes the predictions. connect returns its client and its card.
@@ -117,7 +119,7 @@ func (j *job) prepare(connect func() (*api.Client, api.Card, error)) (err error)
 		j.sample.card = j.card.Card
 		j.followSample()
 	}
-	j.summary = summary{File: &j.File, number: j.card.Number != nil, reasons: map[string]string{}, silent: map[string]int{}}
+	j.summary = newSummary(&j.File, j.card)
 	j.summary.hasChosenFor = j.options.For != "" || j.card.For != ""
 	return nil
 }

@@ -21,8 +21,7 @@ func (f File) PredictWith(ctx context.Context, card ml.Card, predict func(api.Ta
 	defer f.noteSpoiledFolder(f.parts())
 	f.Layout.Streamed = true
 	j := &job{File: f, input: in, format: f.chooseFormat(), card: api.Card{Card: card}}
-	j.summary = summary{File: &j.File, reasons: map[string]string{}, silent: map[string]int{}}
-	j.summary.number = card.Number != nil
+	j.summary = newSummary(&j.File, j.card)
 	if err := j.openInput(ctx); err != nil {
 		return fmt.Errorf("%s: %w", j.Data, err)
 	}
@@ -31,7 +30,7 @@ func (f File) PredictWith(ctx context.Context, card ml.Card, predict func(api.Ta
 			return err
 		}
 	}
-	err = j.predictInTurn(predict)
+	err = j.predictInTurn(ctx, predict, j.writeReply)
 	if j.Save != "" && j.out != nil {
 		err = errors.Join(err, output.Close(j.out))
 	}
@@ -42,18 +41,23 @@ func (f File) PredictWith(ctx context.Context, card ml.Card, predict func(api.Ta
 	return j.convert(ctx)
 }
 
-func (j *job) predictInTurn(predict func(api.Table) (api.ScoredTable, error)) error {
+// predictInTurn passes each chunk to predict, and its reply to write.
+func (j *job) predictInTurn(ctx context.Context, predict func(api.Table) (api.ScoredTable, error), write func(reply) error) error {
 	chunks := newChunker(j.in, j.card, j.forms)
-	for {
+	for ctx.Err() == nil {
 		chunk, err := chunks.next()
 		if err != nil || chunk.rows == 0 {
 			return err
 		}
-		request := api.Table{Forms: j.forms}
+		request := j.newRequest()
 		chunks.fill(&request, chunk)
+		if j.images != nil {
+			request.Pictures = j.nextImages(ctx, j.summary.rows, chunk.rows)
+		}
 		result, err := predict(request)
-		if err := j.writeReply(reply{ScoredTable: result, raw: chunk.raw, err: err}); err != nil {
+		if err := write(reply{ScoredTable: result, raw: chunk.raw, err: err}); err != nil {
 			return err
 		}
 	}
+	return ctx.Err()
 }

@@ -75,7 +75,11 @@ func (j *job) openImages(ctx context.Context, file *os.File) (err error) {
 	var rows io.Reader = file
 	if images.IsFolder(j.Data) || images.HasExtension(j.Data) {
 		j.images, err = images.All(j.Data)
-		rows = strings.NewReader(images.Names(j.images, 1))
+		names := images.Names(j.images, 1)
+		if j.shortenNames != nil {
+			names = j.shortenNames(names)
+		}
+		rows = strings.NewReader(names)
 		if j.sample != nil {
 			j.sample.folder = j.images
 		}

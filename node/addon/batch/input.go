@@ -26,6 +26,8 @@ type openedFile struct {
 	file  *os.File
 	size  int64
 	close func()
+
+	isRemote bool // it comes from another machine, so it must not be parsed as Parquet
 }
 
 func openPath(ctx context.Context, path string) (*openedFile, error) {
@@ -103,6 +105,9 @@ func (in *openedFile) rows(layout tablefile.Layout) (*tablefile.Reader, error) {
 		return nil, err
 	}
 	layout.Size = in.size
+	if in.isRemote {
+		return tablefile.Open(io.LimitReader(in.file, in.size), layout) // only an *os.File may be Parquet
+	}
 	return tablefile.Open(in.file, layout)
 }
 
@@ -120,7 +125,7 @@ func (j *job) openInput(ctx context.Context) (err error) {
 		return j.openImages(ctx, j.input.file)
 	}
 	j.Layout.Partitioned = true
-	if images.HasExtension(j.Data) || j.Layout.Parts(j.Data) == nil && HasImages(j.Data) {
+	if !j.input.isRemote && j.isImages() {
 		return ErrImagesUnsupported
 	}
 	j.Layout.Names = ml.Names(j.card.Columns)
@@ -143,6 +148,10 @@ func (j *job) openInput(ctx context.Context) (err error) {
 		return parquetfile.CheckCopy(j.in)
 	}
 	return err
+}
+
+func (j *job) isImages() bool {
+	return images.HasExtension(j.Data) || j.Layout.Parts(j.Data) == nil && HasImages(j.Data)
 }
 
 func (j *job) scanInput() error {

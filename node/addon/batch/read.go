@@ -59,34 +59,34 @@ func (t Test) readTable(file io.Reader, card api.Card) (test api.TestTable, note
 	return api.TestTable{CSV: text, Label: t.Column}, rows.Notes(), err
 }
 
-// pageBytes and pagePictures limit a file for the web page to what a browser can hold in memory.
-const pageBytes, pagePictures = 256 << 20, 2000
+// maxTableBytes and maxTableImages limit a file for POST /table, whose reply is in memory.
+const maxTableBytes, maxTableImages = 256 << 20, 2000
 
-// Read parses an input file as File.Predict does, and returns its rows. The web page requests the predictions itself.
+// Read parses an input file as File.Predict does, and returns its rows.
 func Read(ctx context.Context, path string, card api.Card) (*api.File, error) {
 	in, err := openPath(ctx, path)
 	if err != nil {
 		return nil, err
 	}
 	defer in.close()
-	if in.size > pageBytes && !card.IsImageModel() {
-		return nil, tooLargeForPage()
+	if in.size > maxTableBytes && !card.IsImageModel() {
+		return nil, tableTooLarge()
 	}
 	noProgress := Screen{Progress: func(string) func(float64) { return nil }}
 	j := job{File: File{Data: path, Screen: noProgress}, input: in, card: card, client: &api.Client{}}
 	if err := j.openInput(ctx); err != nil {
 		return nil, err
 	}
-	text, _, err := j.in.Part(math.MaxInt, pageBytes)
-	if _, more, _ := j.in.Part(1, 1); err == nil && more > 0 || len(j.images) > pagePictures {
-		return nil, tooLargeForPage()
+	text, _, err := j.in.Part(math.MaxInt, maxTableBytes)
+	if _, more, _ := j.in.Part(1, 1); err == nil && more > 0 || len(j.images) > maxTableImages {
+		return nil, tableTooLarge()
 	}
 	pictures, notes := imageCells(ctx, j.client, j.images)
 	return &api.File{CSV: text, Forms: j.forms, NeedsBOM: j.bom != "", Notes: append(j.summary.notes.Texts(), notes...), Pictures: pictures}, err
 }
 
-func tooLargeForPage() error {
-	const text = "the web UI takes at most %d MB, also after conversion to CSV, or %s images. " +
+func tableTooLarge() error {
+	const text = "this route takes at most %d MB, also after conversion to CSV, or %s images. " +
 		"Split this file, or use a terminal: caucus consensus FILE --save OUT.csv"
-	return api.NewProblem(http.StatusRequestEntityTooLarge, fmt.Sprintf(text, pageBytes>>20, thousands(pagePictures)))
+	return api.NewProblem(http.StatusRequestEntityTooLarge, fmt.Sprintf(text, maxTableBytes>>20, thousands(maxTableImages)))
 }

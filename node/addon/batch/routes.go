@@ -19,15 +19,18 @@ type Uploads interface {
 	StripDirs(texts []string) []string
 }
 
-// An UploadReader converts uploaded files and folders to CSV rows.
+// An UploadReader reads uploaded files and folders.
 type UploadReader struct {
 	server *server.Server
 	files  Uploads
+	guests guestFiles
 }
 
-// Start serves /table/{name}, which converts an uploaded file to CSV rows. The web page then requests predictions for them.
+// Start serves the routes that read or predict an uploaded file.
 func Start(srv *server.Server, files Uploads) UploadReader {
-	s := UploadReader{srv, files}
+	s := UploadReader{srv, files, newGuestFiles()}
+	srv.Route("POST /batch/:name", server.Public, s.predictUpload).Upload(server.MaxUpload).RemoteUpload(server.MaxUpload).GuestUpload(MaxGuestFile)
+	srv.Route("POST /sheets/:name", server.Owner, s.listSheets).Upload(server.MaxUpload).RemoteUpload(server.MaxUpload)
 	srv.Route("POST /table/:name", server.Owner, s.readUpload).Upload(server.MaxUpload).Doc(server.TagFiles, server.AnyFile, api.File{},
 		"Convert an upload to clean CSV. From this machine, it also accepts Parquet, and folders as for PUT /files.")
 	return s

@@ -35,6 +35,10 @@ type summary struct {
 	doubts      []doubt
 }
 
+func newSummary(f *File, card api.Card) summary {
+	return summary{File: f, number: card.Number != nil, reasons: map[string]string{}, silent: map[string]int{}}
+}
+
 // A doubt is an output row with an uncertain prediction, which the user should check.
 type doubt struct {
 	confidence float64
@@ -117,7 +121,7 @@ func (s *summary) show() {
 			s.Show(note.Hint("%s joined later. Its votes count, but have no column.", name))
 		}
 	}
-	s.showCounts()
+	s.Say("%s", s.counts())
 	if s.empty > 0 {
 		s.Say("The latter include %s without a prediction.", ml.CountRows(s.empty))
 	}
@@ -126,11 +130,13 @@ func (s *summary) show() {
 		const text = "the self weight changes %s of these %s predictions, which suits rows like your own"
 		s.Show(note.Hint(text, thousands(s.differ), thousands(s.asked)).WithFix(advice.ForAnyone))
 	}
-	s.showSilent()
+	for _, line := range s.silences() {
+		s.Say("%s", line)
+	}
 }
 
-// showSilent says who did not vote on which rows. Members with the same count and reason share a line.
-func (s *summary) showSilent() {
+// silences says who did not vote on which rows. Members with the same count and reason share a line.
+func (s *summary) silences() (lines []string) {
 	var causes []string
 	names := map[string][]string{}
 	for _, name := range s.members {
@@ -145,12 +151,13 @@ func (s *summary) showSilent() {
 		names[cause] = append(names[cause], name)
 	}
 	for _, cause := range causes {
-		s.Say("%s did not vote on %s", phrase.NamesAnd(names[cause]), cause)
+		lines = append(lines, fmt.Sprintf("%s did not vote on %s", phrase.NamesAnd(names[cause]), cause))
 	}
+	return lines
 }
 
-// showCounts does not call a regression confident: models that agree can all be far off.
-func (s *summary) showCounts() {
+// counts does not call a regression confident: models that agree can all be far off.
+func (s *summary) counts() string {
 	rows := ml.CountRows(s.rows)
 	doubtful := thousands(s.rows - s.clear)
 	voters := 0
@@ -161,12 +168,11 @@ func (s *summary) showCounts() {
 	}
 	switch {
 	case !s.number:
-		s.Say("%s: %s confident, %s with low confidence.", rows, thousands(s.clear), doubtful)
+		return fmt.Sprintf("%s: %s confident, %s with low confidence.", rows, thousands(s.clear), doubtful)
 	case voters > 1 && s.clear > 0: // if all rows are doubtful, the cause need not be disagreement
-		s.Say("%s: the models agree on %s; %s to check.", rows, thousands(s.clear), doubtful)
-	default:
-		s.Say("%s: %s to check.", rows, doubtful)
+		return fmt.Sprintf("%s: the models agree on %s; %s to check.", rows, thousands(s.clear), doubtful)
 	}
+	return fmt.Sprintf("%s: %s to check.", rows, doubtful)
 }
 
 // showSure says which column has the confidence, or that it is unknown.

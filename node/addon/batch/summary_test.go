@@ -22,11 +22,9 @@ func TestTheSummaryCountsRowsWithoutAPrediction(t *testing.T) {
 
 func TestARegressionIsNotCalledConfident(t *testing.T) {
 	for secondVote, want := range map[string]string{"7": "1 row: the models agree on 1; 0 to check.", "": "1 row: 0 to check."} {
-		var said string
 		s := summary{File: &File{}, number: true, members: []string{"ana", "bo"}, silent: map[string]int{}}
-		s.Say = func(format string, args ...any) { said = fmt.Sprintf(format, args...) }
 		s.add([]string{"7", "1", "7", secondVote}, nil)
-		if s.showCounts(); said != want {
+		if said := s.counts(); said != want {
 			t.Errorf("got %q, want %q", said, want)
 		}
 	}

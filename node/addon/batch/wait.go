@@ -59,9 +59,18 @@ func (j *job) showWaiting(waited time.Duration) {
 	j.waitShown = time.Now()
 }
 
-// checkVotes returns ErrNoVotes if every member failed on a chunk. The chunk is then not written, so --resume repeats it.
-// An abstention is no failure: the next chunk may have rows that the model accepts.
+// checkVotes is failedVotes with advice for the command line. The chunk is not written, so --resume repeats it.
 func checkVotes(votes []api.BatchVote) error {
+	err := failedVotes(votes)
+	if err == nil || !slices.ContainsFunc(votes, func(v api.BatchVote) bool { return v.Outcome != api.Busy }) {
+		return err
+	}
+	return fmt.Errorf("%w. Check \"caucus members\", or allow a longer --timeout", err)
+}
+
+// failedVotes returns ErrNoVotes if every member failed on a chunk. An abstention is no failure: the next chunk may have
+// rows that the model accepts.
+func failedVotes(votes []api.BatchVote) error {
 	responded := func(v api.BatchVote) bool { return api.Responded(v.Outcome, v.Down) }
 	if len(votes) == 0 || slices.ContainsFunc(votes, responded) {
 		return nil
@@ -70,8 +79,5 @@ func checkVotes(votes []api.BatchVote) error {
 	for _, v := range votes {
 		reasons = append(reasons, fmt.Sprintf("%s (%s)", v.Name, v.Reason))
 	}
-	if !slices.ContainsFunc(votes, func(v api.BatchVote) bool { return v.Outcome != api.Busy }) {
-		return fmt.Errorf("%w: %s", ErrNoVotes, strings.Join(reasons, ", "))
-	}
-	return fmt.Errorf("%w: %s. Check \"caucus members\", or allow a longer --timeout", ErrNoVotes, strings.Join(reasons, ", "))
+	return fmt.Errorf("%w: %s", ErrNoVotes, strings.Join(reasons, ", "))
 }

@@ -28,6 +28,7 @@ func (s routes) add() {
 	s.OnRemove = append(s.OnRemove, s.test.Forget)
 	s.WeightsReady = append(s.WeightsReady, s.test.IsReady)
 	s.Feeds = append(s.Feeds, s.memberFeed)
+	s.GuestFeeds = append(s.GuestFeeds, s.guestFeed)
 	if atStart, taken := s.Setup.Now, s.test.Taken; atStart != nil && taken != nil {
 		s.Setup.Now = func() api.Setup {
 			setup := atStart()
@@ -41,7 +42,6 @@ func (s routes) add() {
 	s.Route("GET /hand-out", server.AlwaysOpen, server.Wrap(s.test)) // the handler checks the team's token
 	s.Route("GET /board", server.Public, s.board).Doc(server.TagScores, nil, &api.Board{},
 		"The leaderboard of the team's hidden test, or null if there is none.")
-	s.Route("POST /board/events", server.Public, s.guestEvents) // POST, since Cloudflare's quick tunnels buffer a GET's events
 	s.Route("GET /marks", server.Owner, s.marks).Doc(server.TagScores, nil, []api.Marks{},
 		"The leaderboard of each hidden test that this node has run, oldest first, with exact scores.")
 	s.Route("GET /marks/:name", server.Owner, s.marksFile).Doc(server.TagScores, nil, server.File{"text/csv", "text/html"},
@@ -65,15 +65,15 @@ func (s routes) memberFeed(ctx context.Context, send func(string, any) bool) {
 	s.test.follow(ctx, Members, func(board *api.Board) { send("board", board) })
 }
 
-// guestEvents streams the leaderboard to a page without the password.
-func (s routes) guestEvents(c *gin.Context) (any, error) {
-	return nil, s.ServeFeeds(c, func(ctx context.Context, send func(string, any) bool) {
+// guestFeed adds the leaderboard to /events/public.
+func (s routes) guestFeed(c *gin.Context) server.Feed {
+	return func(ctx context.Context, send func(string, any) bool) {
 		s.test.follow(ctx, Guests, func(board *api.Board) {
 			if send("board", board) && board != nil {
 				s.CountSent(c, api.SentBoards, 1)
 			}
 		})
-	})
+	}
 }
 
 // marks lists the leaderboards of this node's hidden tests, past and present.

@@ -2,6 +2,7 @@ package labels
 
 import (
 	"fmt"
+	"iter"
 	"maps"
 	"math"
 	"math/rand/v2"
@@ -35,6 +36,28 @@ func (s *Store) observation(row Packed, round string) Packed {
 		round = fmt.Sprint(rand.Uint64())
 	}
 	return row.withApart(ml.Text(rowmatch.SecretID(s.idKey, "round "+round, 1)))
+}
+
+// labelsOf returns the stored label of each round that has one. rounds yields their ids and features.
+func (s *Store) labelsOf(rounds iter.Seq2[string, map[string]ml.Value]) map[string]string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	byID := map[string]string{}
+	for _, row := range s.own {
+		if row.isImage || row.apart != "" {
+			byID[s.id(row)] = row.Label
+		}
+	}
+	if len(byID) == 0 {
+		return nil
+	}
+	labels := map[string]string{}
+	for round, features := range rounds {
+		if label, ok := byID[s.id(s.observation(Row{Features: features}.Pack(), round))]; ok {
+			labels[round] = label
+		}
+	}
+	return labels
 }
 
 // forSaving returns newly labelled rows without the --drop columns, and with their ids. A table whose rows equal stored

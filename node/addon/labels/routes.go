@@ -2,12 +2,14 @@ package labels
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/gin-gonic/gin"
 
@@ -32,6 +34,7 @@ type routes struct {
 }
 
 func (s routes) add() {
+	s.Feeds = append(s.Feeds, s.feed)
 	s.Route("GET /labels", server.Owner, s.labels).Doc(server.TagScores, nil, api.Labels{},
 		"How many labelled rows each member has, and whose rows this node fits its weights on.")
 	s.Route("POST /labels", server.Owner, s.addLabels).Doc(server.TagScores, []api.Labelled{}, api.Labels{},
@@ -62,9 +65,27 @@ func (s routes) share(c *gin.Context) (any, error) {
 
 func (s routes) labels(*gin.Context) (any, error) { return s.labelsNow(), nil }
 
+// feed adds the reply of GET /labels to /events. Each change of this node's rows replaces the team's view, but a teammate's
+// count may change without that.
+func (s routes) feed(ctx context.Context, send func(string, any) bool) {
+	const shortestPause, longestPause = 100 * time.Millisecond, 5 * time.Second
+	for {
+		replaced := s.Team.CurrentView().Replaced()
+		send("labels", s.labelsNow())
+		select {
+		case <-ctx.Done():
+			return
+		case <-replaced:
+			time.Sleep(shortestPause)
+		case <-time.After(longestPause):
+		}
+	}
+}
+
 func (s routes) labelsNow() api.Labels {
 	reply := s.store.Labels()
 	reply.Here = s.Here
+	reply.Rounds = s.store.labelsOf(s.Recent.Rows())
 	if !s.Here {
 		reply.Leaves = s.whatLeaves(reply)
 	}

@@ -3,6 +3,7 @@ package history
 
 import (
 	"cmp"
+	"iter"
 	"maps"
 	"slices"
 	"sync"
@@ -143,6 +144,20 @@ func (r *Recent) Row(round string) (map[string]ml.Value, bool) {
 		}
 	}
 	return nil, false
+}
+
+// Rows returns the features of all recent rounds that were asked here, by their ids.
+func (r *Recent) Rows() iter.Seq2[string, map[string]ml.Value] {
+	r.mu.Lock()
+	rows := slices.Clone(r.rows)
+	r.mu.Unlock()
+	return func(yield func(string, map[string]ml.Value) bool) {
+		for _, asked := range rows {
+			if !yield(asked.round, asked.row.ValuesByName(0)) {
+				return
+			}
+		}
+	}
 }
 
 // List returns up to limit gossiped rounds, and as many others, the newest first. So a busy node still shows its teammates' rounds.

@@ -3,6 +3,7 @@ package scoredtable
 import (
 	"fmt"
 	"hash/crc32"
+	"slices"
 
 	"caucus/node/api"
 	"caucus/node/consensus"
@@ -10,7 +11,7 @@ import (
 )
 
 // ensembleOf returns the options and models of a round, whether the request or this node's settings chose them.
-func ensembleOf(r *consensus.Round) *api.Ensemble {
+func ensembleOf(r *consensus.Round, withHashes bool) *api.Ensemble {
 	o := r.Options
 	e := &api.Ensemble{Method: o.Method, For: o.For, Here: o.Here, Live: o.Live, Thresholds: o.Threshold.Classes}
 	e.Models = map[string]string{}
@@ -23,27 +24,31 @@ func ensembleOf(r *consensus.Round) *api.Ensemble {
 			continue
 		}
 		e.Models[m.Name] = ""
-		if o.IsOwner {
-			e.Models[m.Name] = modelHash(m)
+		if withHashes {
+			e.Models[m.Name] = ModelHash(m)
 		}
 	}
 	return e
 }
 
-// changedModels returns the voters whose model is not the one that has predicted a file's earlier rows, as
-// consensus.Options.LeftOut. Their column would otherwise mix the votes of two models.
-func changedModels(view *team.View, earlier map[string]string) map[string]string {
-	changed := map[string]string{}
+// leftOut returns consensus.Options.LeftOut for a later chunk of a file. The column of a member with another model would
+// mix the votes of two. A new member was not among the recipients that the web UI has named for an upload.
+func leftOut(view *team.View, q api.Table) map[string]string {
+	reasons := map[string]string{}
 	for _, m := range view.Voters {
-		if hash := earlier[m.Name]; hash != "" && m.CanVote() && hash != modelHash(m) {
-			changed[m.Name] = "it has changed its model since the first rows"
+		switch hash := q.Models[m.Name]; {
+		case hash != "" && m.CanVote() && hash != ModelHash(m):
+			reasons[m.Name] = "it has changed its model since the first rows"
+		case q.InProcess && q.Members != nil && !slices.Contains(q.Members, m.Name):
+			reasons[m.Name] = "it has joined since the first rows"
 		}
 	}
-	return changed
+	return reasons
 }
 
-// modelHash also tells apart two built-in models with equal scores, by how much they rely on each feature.
-func modelHash(m *team.Member) string {
+// ModelHash extends team.Profile.ModelHash. It tells apart two built-in models with equal scores, by how much they rely on
+// each feature.
+func ModelHash(m *team.Member) string {
 	hash := m.ModelHash()
 	if m.IsBuiltIn() && m.Facts != nil {
 		hash = crc32.Update(hash, crc32.IEEETable, fmt.Append(nil, m.Facts.Relies))

@@ -3,6 +3,7 @@ package scoredtable
 import (
 	"slices"
 	"sort"
+	"strconv"
 
 	"caucus/ml"
 	"caucus/ml/table"
@@ -10,9 +11,6 @@ import (
 	"caucus/node/consensus"
 	"caucus/node/consensus/wording"
 )
-
-// previewRows is the maximum length of each list in a preview.
-const previewRows = 10
 
 // addToPreview counts a row, and keeps it if it is among the first or the least confident ones.
 func (w *answerWriter) addToPreview(r *consensus.Round, row int, t consensus.Result, raw ml.Row) {
@@ -26,8 +24,8 @@ func (w *answerWriter) addToPreview(r *consensus.Round, row int, t consensus.Res
 	}
 
 	rank := sort.Search(len(p.LeastConfident), func(i int) bool { return p.LeastConfident[i].Sure > shown.Sure })
-	isLeastConfident := shown.Why != "" && rank < previewRows
-	isFirst := len(p.First) < previewRows
+	isLeastConfident := shown.Why != "" && rank < api.PreviewRows
+	isFirst := len(p.First) < api.PreviewRows
 	if !isFirst && !isLeastConfident {
 		return
 	}
@@ -41,6 +39,30 @@ func (w *answerWriter) addToPreview(r *consensus.Round, row int, t consensus.Res
 	}
 	if isLeastConfident {
 		ranked := slices.Insert(p.LeastConfident, rank, shown)
-		p.LeastConfident = ranked[:min(len(ranked), previewRows)]
+		p.LeastConfident = ranked[:min(len(ranked), api.PreviewRows)]
 	}
+}
+
+// confidenceHeader names the columns of confidenceCells.
+func confidenceHeader(isNumber bool) []string {
+	if isNumber {
+		return []string{"interval_low", "interval_high", "check"}
+	}
+	return []string{"probability", "check"}
+}
+
+// confidenceCells returns what a preview shows of a row: its probability or interval, and any reason to check it.
+func (w *answerWriter) confidenceCells(r *consensus.Round, t consensus.Result) []string {
+	check := table.EscapeFormula(wording.Doubt(r, t))
+	switch {
+	case t.Counted == 0:
+		return append(make([]string, len(w.Confidence[0])-1), check)
+	case !w.Number:
+		return []string{w.number(t.Confidence(), 3), check}
+	}
+	cells := []string{"", "", check}
+	for i, end := range r.Interval(t) {
+		cells[i] = w.localize(strconv.FormatFloat(end, 'f', -1, 64))
+	}
+	return cells
 }

@@ -30,8 +30,9 @@ func Predict(
 	if err != nil {
 		return nil, err
 	}
-	if o.IsOwner { // a guest gets no hashes, and must not test guesses
-		o.LeftOut = changedModels(view, q.Models)
+	hasHashes := o.IsOwner || q.InProcess // a guest gets none, and must not test guesses
+	if hasHashes {
+		o.LeftOut = leftOut(view, q)
 	}
 	var spelling ml.Spelling
 	if q.OwnSpelling {
@@ -51,6 +52,9 @@ func Predict(
 	w.isBrief = q.Raw != nil
 	w.classes = classes
 	w.writeHeader(view, table.Header())
+	if q.InProcess {
+		out.Confidence = [][]string{confidenceHeader(out.Number)}
+	}
 	out.Header = text.String()
 	text.Reset()
 	text.Grow(len(q.CSV) * 3 / 2)
@@ -63,7 +67,7 @@ func Predict(
 			return nil, err
 		}
 		r := consensus.Ask(ctx, view, part.Rows, o)
-		out.Ensemble = ensembleOf(r)
+		out.Ensemble = ensembleOf(r, hasHashes)
 		if err := each(r); err != nil {
 			return nil, err
 		}
@@ -183,6 +187,9 @@ func (w *answerWriter) write(r *consensus.Round, row int, t consensus.Result, ra
 	w.Write(cells)
 	if w.Preview != nil {
 		w.addToPreview(r, row, t, raw)
+	}
+	if w.Confidence != nil {
+		w.Confidence = append(w.Confidence, w.confidenceCells(r, t))
 	}
 	if !t.IsClear() {
 		why := ""

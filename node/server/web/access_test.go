@@ -26,7 +26,7 @@ var proseWord = regexp.MustCompile(`\S*\pL\S*`)
 
 // tabContent has, for each tab, an element that is there when the tab has loaded.
 var tabContent = map[string]string{
-	"ask": "#decided", "file": "#file", "test": "#ranking li, #scoreboard > :not(p.muted)", "team": "#findings > *",
+	"ask": "#decided", "file": "#file-table", "test": "#ranking li, #scoreboard > :not(p.muted)", "team": "#findings > *",
 	"setup": "#setup-tab > section", "recent": "#recent-tab", "privacy": "#in-short .fold",
 }
 
@@ -55,14 +55,13 @@ func (p *page) expectShortTabs(who string, tabs ...string) {
 	}
 }
 
-// violations runs axe-core on what is shown now, and returns its serious and critical findings.
+// violations runs axe-core on what is shown now, and returns its findings.
 func (p *page) violations() string {
 	p.t.Helper()
 	if p.eval("typeof axe") == "undefined" {
 		p.eval("(() => {" + headless.Axe(p.t) + "\n})()")
 	}
 	p.eval(`(window.found = undefined, axe.run({preload: false, resultTypes: ["violations"]}).then(({violations}) => violations
-		.filter(({impact}) => impact === "serious" || impact === "critical")
 		.flatMap(({id, nodes}) => nodes.map(({target, failureSummary}) => id + " at " + target + ": " + failureSummary)),
 		(problem) => [problem]).then((lines) => { window.found = lines; }))`)
 	p.wait("window.found")
@@ -126,10 +125,11 @@ func TestTheDemoIsShortAndAccessible(t *testing.T) {
 	p.ready()
 	p.expectShortTabs("demo", allTabs...)
 
-	p.choose("#file", "sepal_length,sepal_width,petal_length,petal_width\n,,1.4,0.2\n,,4.9,1.65\n")
+	p.predictFile("sepal_length,sepal_width,petal_length,petal_width\n,,1.4,0.2\n,,4.9,1.65\n")
 	p.see("#scored .headline", "2 rows")
-	p.choose("#test", "petal_length,petal_width,species\n"+strings.Repeat("1.45,0.21,setosa\n4.41,1.32,versicolor\n4.42,1.33,virginica\n", 20))
+	p.evaluateFile("petal_length,petal_width,species\n" + strings.Repeat("1.45,0.21,setosa\n4.41,1.32,versicolor\n4.42,1.33,virginica\n", 20))
 	p.see("#tested .matrix", "setosa")
+	p.click("#test-title")
 	p.visit("team")
 	p.press("#members tr:last-child .opener", kb.Enter)
 	p.see(".member-details", "Remove")
@@ -164,7 +164,7 @@ func TestClassroomTabsAreShortAndAccessible(t *testing.T) {
 	teacher.expectLittleProse("the preview")
 	teacher.expectAccessible("the preview")
 	teacher.press("#learn", kb.Enter)
-	teacher.seeAfterReload("predicts Survived")
+	teacher.seeTask("predicts Survived")
 	teacher.wait(hasFocus("#data-outcome"))
 	teacher.expectLittleProse("a trained node")
 	teacher.holds(`document.getElementById("team-hand-out-about").checkVisibility()`) // the privacy warning
@@ -174,7 +174,7 @@ func TestClassroomTabsAreShortAndAccessible(t *testing.T) {
 	teacher.see("#invite-line", "caucus serve --join")
 	teacher.expectAccessibleDialog("#team-hand-out-invite") // this copies the line
 	ana.join("#welcome-join", "ana")
-	ana.seeAfterReload("ana predicts Survived")
+	ana.seeTask("ana predicts Survived")
 	ana.wait(hasFocus("#data-outcome") + ` && document.querySelector("#try-1")`)
 	ana.expectShortTabs("student", allTabs...)
 	ana.expectAccessibleTabs("student", "setup")

@@ -19,7 +19,7 @@ func TestATeacherBecomesTheAdministrator(t *testing.T) {
 	teacher.pressAndChoose("#data-table", write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()))
 	teacher.wait(hasFocus("#preview-title"))
 	teacher.press("#learn", kb.Enter)
-	teacher.seeAfterReload("predicts Survived")
+	teacher.seeTask("predicts Survived")
 	teacher.wait(hasFocus("#data-outcome"))
 	teacher.wait(isOffered + ` && document.getElementById("team-admin").checked`)
 	teacher.look("admin-offer")
@@ -31,7 +31,7 @@ func TestATeacherBecomesTheAdministrator(t *testing.T) {
 	teacher.wait(hasFocus("#team-hand-out-invite") + " && !" + isOffered)
 	teacher.copyInvitation("#invite")
 	ana.join("#welcome-join", "ana")
-	ana.seeAfterReload("ana predicts Survived")
+	ana.seeTask("ana predicts Survived")
 	ana.wait(hasFocus("#data-outcome"))
 
 	ana.see("#members tbody tr:last-child .pill", "admin")

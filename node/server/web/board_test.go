@@ -115,7 +115,7 @@ func (p *page) pretendBoard(entries []api.Entry) {
 		p.t.Fatal(err)
 	}
 	p.wait(`document.getElementById("scores-title").textContent`) // the real board has come
-	p.eval(fmt.Sprintf(pageModule+`.then(({ setBoard }) => setBoard(%s))`, board))
+	p.eval(fmt.Sprintf(pageModule+`.then(({ update }) => update({ board: %s }))`, board))
 }
 
 func thirtyEntries() (entries []api.Entry) {

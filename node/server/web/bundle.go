@@ -64,7 +64,7 @@ func bundle(name string) []byte {
 // readEmbedded makes esbuild read the embedded files instead of the disk.
 func readEmbedded(build esbuild.PluginBuild) {
 	build.OnResolve(esbuild.OnResolveOptions{Filter: ".*"}, func(file esbuild.OnResolveArgs) (esbuild.OnResolveResult, error) {
-		return esbuild.OnResolveResult{Path: path.Clean(file.Path), Namespace: "assets"}, nil
+		return esbuild.OnResolveResult{Path: path.Join(path.Dir(file.Importer), file.Path), Namespace: "assets"}, nil
 	})
 	build.OnLoad(esbuild.OnLoadOptions{Filter: ".*"}, func(file esbuild.OnLoadArgs) (esbuild.OnLoadResult, error) {
 		text, err := files.ReadFile("assets/" + file.Path)

@@ -4,7 +4,6 @@ package web_test
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
@@ -52,7 +51,7 @@ type matcher struct{ row ml.Row }
 
 func (matcher) Card() ml.Card {
 	return ml.Card{Labels: []string{"changed", "intact"}, Columns: []ml.Column{
-		{Name: awkward, Text: true, Values: []string{"plain"}},
+		{Name: awkward, Text: true, Values: []string{"plain", awkward}},
 		{Name: "__proto__", Min: -1, Max: 9, Typical: 3},
 		{Name: "weights", Min: -1, Max: 9, Typical: 3},
 		{Name: "here"},
@@ -80,8 +79,7 @@ func TestCodeSnippetsSendFormValuesUnchanged(t *testing.T) {
 
 	p := open(t, ana.WebUILink())
 	p.see("#node", "Team of 2")
-	text, _ := json.Marshal(awkward)
-	p.eval(fmt.Sprintf(`document.getElementById("value-0").add(new Option("awkward", %s, true, true))`, text))
+	p.eval(`Object.assign(document.getElementById("value-0"), {selectedIndex: 2}).dispatchEvent(new Event("change"))`)
 	p.eval(`document.getElementById("code").open = true`)
 	p.enter("#value-2", "-0.0000001")
 	p.see("#snippet", `"weights": -1e-7`)

@@ -35,7 +35,7 @@ func TestFileDroppedWhileLoadingOpensPreview(t *testing.T) {
 	for _, c := range []struct{ late, path, preview string }{
 		{"/settings", write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()), "rows"},
 		{"/files", skies(t, "photos", 10, 0), "20 images"},
-		{"/card?told", write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()), "rows"},
+		{"/card", write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()), "rows"},
 	} {
 		p := newPerson(t)
 		p.reloadAndHold(c.late)
@@ -51,11 +51,12 @@ func TestFileDroppedWhileLoadingOpensPreview(t *testing.T) {
 	}
 }
 
-func TestGuestFileDroppedWhileLoadingIsPredicted(t *testing.T) {
+func TestGuestFileDroppedWhileLoadingIsKept(t *testing.T) {
 	p := open(t, startNodes(t, dataset.Iris(), 1)[0].URL())
 	p.reloadAndHold("/card?told")
 	p.drop("sepal_length,sepal_width,petal_length,petal_width\n,,1.4,0.2\n,,5.8,2.2\n")
 	p.eval("release()")
+	p.pressWhenReady("#file-predict", "rows.csv")
 	p.see("#scored .headline", "2 rows")
 	p.clean()
 }
@@ -67,5 +68,6 @@ func TestDropWorksWithoutDragoverEvent(t *testing.T) {
 	path := p.file("sepal_length,sepal_width,petal_length,petal_width\n,,1.4,0.2\n,,5.8,2.2\n")
 	p.drag(input.DispatchDragEventTypeDragEnter, 10, 10, path)
 	p.drag(input.DispatchDragEventTypeDrop, 640, 400, path)
+	p.pressWhenReady("#file-predict", "rows.csv")
 	p.see("#scored .headline", "2 rows")
 }

@@ -23,22 +23,21 @@ func TestExcelStyleCSVIsPredictedInItsFormat(t *testing.T) {
 	}
 	csv.WriteString("Total;;;140;\r\n")
 	p := open(t, startNodes(t, dataset.Iris(), 2)[0].WebUILink())
-	p.drop(csv.String())
+	p.predictFile(csv.String())
 	p.see("#scored .headline", "40 rows: ")
 	p.wait(`/^1setosa\d+%.*no. 01,50,2$/.test(document.querySelector("#first-rows tbody tr").textContent)`)
-	if answers := p.download("#scored a", "rows-answers.csv"); !strings.HasPrefix(answers, "\ufeffplant;sepal_length;sepal_width;petal_length;petal_width;prediction;") || !strings.Contains(answers, "no. 0;;;1,5;0,2;setosa;") {
+	if answers := p.download("#download", "rows-answers.csv"); !strings.HasPrefix(answers, "\ufeffplant;sepal_length;sepal_width;petal_length;petal_width;prediction;") || !strings.Contains(answers, "no. 0;;;1,5;0,2;setosa;") {
 		t.Errorf("the answers are %.200s", answers)
 	}
 	p.clean()
 }
 
-// A guest's browser decodes the file itself.
 func TestOtherEncodingIsRefusedForOwnerAndGuest(t *testing.T) {
 	n := startNodes(t, dataset.Iris(), 1)[0]
 	for name, link := range map[string]string{"owner": n.WebUILink(), "guest": n.URL()} {
 		t.Run(name, func(t *testing.T) {
 			p := open(t, link)
-			p.drop("town,petal_length\nBonn,1.4\nK\xf6ln,4.5\n")
+			p.predictFile("town,petal_length\nBonn,1.4\nK\xf6ln,4.5\n")
 			p.see("#scored", `ine 3 is not UTF-8. In Excel, save the file as "CSV UTF-8"`)
 		})
 	}
@@ -48,9 +47,9 @@ func TestDownloadSpellsIrisAsTheOwnTable(t *testing.T) {
 	own := dataset.Iris()
 	own.Spelling.Classes = map[string]string{"setosa": "Iris-setosa"}
 	p := open(t, startNodes(t, own, 1)[0].WebUILink())
-	p.drop("sepal_length,sepal_width,petal_length,petal_width\n,,1.4,0.2\n")
+	p.predictFile("sepal_length,sepal_width,petal_length,petal_width\n,,1.4,0.2\n")
 	p.see("#first-rows tbody tr", "Iris-setosa")
-	if answers := p.download("#scored a", "rows-answers.csv"); !strings.Contains(answers, "1.4,0.2,Iris-setosa,") {
+	if answers := p.download("#download", "rows-answers.csv"); !strings.Contains(answers, "1.4,0.2,Iris-setosa,") {
 		t.Errorf("the answers are %.200s", answers)
 	}
 	p.clean()
@@ -58,7 +57,7 @@ func TestDownloadSpellsIrisAsTheOwnTable(t *testing.T) {
 
 func TestBatchRefusesAbsentKeyFeatures(t *testing.T) {
 	p := open(t, flowers(t)[0].WebUILink())
-	p.drop("petal_length,petal_width\n1.4,0.2\n4.9,1.65\n")
+	p.predictFile("petal_length,petal_width\n1.4,0.2\n4.9,1.65\n")
 	p.see("#scored", "lacks columns that the model needs: sepal_length, sepal_width")
 	p.wait(onScreen("#scored"))
 }
@@ -66,18 +65,18 @@ func TestBatchRefusesAbsentKeyFeatures(t *testing.T) {
 // The empty columns are missing on purpose.
 func TestBatchShowsUncertainRows(t *testing.T) {
 	p := open(t, flowers(t)[0].WebUILink())
-	p.drop("plant,sepal_length,sepal_width,petal_length,petal_width\n" + strings.Repeat("small,,,1.4,0.2\n", 5001) + "between,,,4.9,1.65\n") // the last row goes into a second request
-	p.see("#scored .headline", "5,001 confident, 1 to check")
+	p.predictFile("plant,sepal_length,sepal_width,petal_length,petal_width\n" + strings.Repeat("small,,,1.4,0.2\n", 5001) + "between,,,4.9,1.65\n") // the last row goes into a second request
+	p.see("#scored .headline", "5,001 confident, 1 with low confidence")
 	p.seeNoFlag()
 	p.wait(`/^5,002.* predicts .*between/.test(document.querySelector("#doubts tbody").textContent)`)
 	p.wait(`document.querySelectorAll("#first-rows tbody tr").length === 10`)
 
 	// These columns are named like the output's, and the least confident row comes after ten other doubts.
-	p.drop("sepal_length,sepal_width,petal_length,petal_width,prediction,agreement\n" + strings.Repeat(",,4.9,1.65,old,0\n", 11) + ",,1e9,1e9,last,0\n")
-	p.see("#scored .headline", "12 to check")
+	p.predictFile("sepal_length,sepal_width,petal_length,petal_width,prediction,agreement\n" + strings.Repeat(",,4.9,1.65,old,0\n", 11) + ",,1e9,1e9,last,0\n")
+	p.see("#scored .headline", "12 with low confidence")
 	p.wait(`/^1v[a-z]+\d+%.*old0$/.test(document.querySelector("#first-rows tbody tr").textContent)`)
 	p.see("#doubts tbody tr", "12no prediction–nobody voted")
-	p.see("#scored", "did not vote on 1 row.")
+	p.see("#scored", "did not vote on 1 row")
 	p.clean()
 }
 
@@ -92,9 +91,10 @@ func TestAnEditedFileCanBeChosenAgain(t *testing.T) {
 			p.click("#test-title")
 		}
 		for _, rows := range []int{7, 3} {
-			p.pressAndChoose("#"+field, write(t, path, header+strings.Repeat(",,1.45,,setosa\n", rows)))
+			p.pressAndChoose("#"+field+"-table", write(t, path, header+strings.Repeat(",,1.45,,setosa\n", rows)))
+			p.wait(fmt.Sprintf(`!document.querySelector(%q).textContent`, result))
+			p.pressWhenReady(map[string]string{"file": "#file-predict", "test": "#test-evaluate"}[field], "edited.csv")
 			p.see(result, fmt.Sprint(rows, " rows"))
-			p.holds(fmt.Sprintf(`document.getElementById(%q).files[0].name === "edited.csv"`, field))
 		}
 	}
 	p.clean()
@@ -113,14 +113,11 @@ func TestParquetFileIsPredictedAndEvaluated(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := open(t, flowers(t)[0].WebUILink())
-	p.drop(file.String())
+	p.predictFile(file.String())
 	p.see("#scored .headline", "3 rows: ")
 	p.see("#first-rows tbody tr:nth-child(2) td", "virginica")
-	p.eval(`localStorage.setItem("here", true), ""`)
-	p.click("#to-test")
-	p.drop(file.String())
+	p.evaluateFile(file.String())
 	p.see("#tested", "3 rows")
-	p.wait(`performance.getEntriesByType("resource").some(({ name }) => /evaluate\/rows.csv\?.*&here=true$/.test(name))`)
 	p.clean()
 }
 
@@ -141,15 +138,15 @@ func TestImageFolderIsPredictedAndEvaluated(t *testing.T) {
 	}
 	p := open(t, startNodes(t, table, 2)[0].WebUILink())
 	p.click("#to-file")
-	p.dropPath(folder)
+	p.sendFile(folder, "#file-predict")
 	p.see("#scored .headline", "20 rows: ")
 	p.wait(`/^1day\d+%.*10.png/.test(document.querySelector("#first-rows tbody tr").textContent)`)
-	answers := filepath.ToSlash(p.download("#scored a", "sky-answers.csv"))
+	answers := filepath.ToSlash(p.download("#download", "sky-answers.csv"))
 	if !strings.Contains(answers, "\nsky/day/10.png,day,") || !strings.Contains(answers, "\nsky/night/9.png,night,") {
 		t.Errorf("the answers are %s", answers)
 	}
 	p.click("#to-test")
-	p.dropPath(folder)
+	p.sendFile(folder, "#test-evaluate")
 	p.see("#tested .matrix", "night")
 	p.clean()
 }

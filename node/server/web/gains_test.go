@@ -81,7 +81,7 @@ func TestScoresButtonSendsRowsAndPrivacySwitchStopsIt(t *testing.T) {
 		p.see("#welcome", "Use my own data")
 		p.dropOn("#welcome", write(t, filepath.Join(t.TempDir(), "site.csv"), siteRows(rows, false)))
 		p.click("#learn")
-		p.seeAfterReload("predicts outcome")
+		p.seeTask("predicts outcome")
 		p.wait(hasFocus("#data-outcome"))
 	}
 	ana.see("#invite-line", "outcome")
@@ -119,7 +119,7 @@ func TestScoresButtonAsksBeforeANewBudget(t *testing.T) {
 		p.see("#welcome", "Use my own data")
 		p.dropOn("#welcome", write(t, filepath.Join(t.TempDir(), "site.csv"), siteRows(rows, false)))
 		p.click("#learn")
-		p.seeAfterReload("predicts outcome")
+		p.seeTask("predicts outcome")
 		p.wait(hasFocus("#data-outcome"))
 	}
 	ana.see("#invite-line", "outcome")

@@ -105,7 +105,7 @@ func TestImages(t *testing.T) {
 		}
 		teacher.saveImage("first-rows")
 		teacher.press("#learn", kb.Enter)
-		teacher.seeAfterReload("predicts Survived")
+		teacher.seeTask("predicts Survived")
 		teacher.wait(hasFocus("#data-outcome"))
 		teacher.press("#team-hand-out input", " ")
 		teacher.wait(hasFocus("#team-hand-out-invite"))
@@ -116,7 +116,7 @@ func TestImages(t *testing.T) {
 		for _, s := range [][2]string{{"ana", "randforest"}, {"bo", "linear"}, {"cy", "knn"}} {
 			student = newPerson(t)
 			student.join("#welcome-join", s[0])
-			student.seeAfterReload(s[0] + " predicts Survived")
+			student.seeTask(s[0] + " predicts Survived")
 			student.wait(hasFocus("#data-outcome"))
 			teacher.wait(boardHas(s[0], "auto"))
 			student.arrowTo("#kind", s[1])

@@ -21,7 +21,7 @@ func TestElevenVotesAndExplanationFitOnScreen(t *testing.T) {
 	p := open(t, nodes[0].WebUILink())
 	p.do(chromedp.EmulateViewport(1280, 720))
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 11`)
-	p.click("#ask")
+	p.predict()
 	p.wait(`document.querySelectorAll("#votes .sure").length === 11`)
 	p.ready()
 	for _, part := range []string{"#ask", "#votes tbody tr:last-child", "#why", "#map-area"} {
@@ -33,7 +33,7 @@ func TestElevenVotesAndExplanationFitOnScreen(t *testing.T) {
 		startNode(t, contestant(t, fmt.Sprint("late-", i), 5), nodes)
 	}
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 13`)
-	p.click("#ask")
+	p.predict()
 	p.see("#votes button", "Show all 13 votes")
 	p.ready()
 	p.wait(onScreen("#why"))
@@ -59,9 +59,10 @@ func TestManyFeaturesAndClassesNeedNoInnerScrolling(t *testing.T) {
 	p.wait(onScreen("#all-fields") + " && " + onScreen("#ask"))
 	p.click("#all-fields")
 	p.wait(`document.getElementById("value-39").checkVisibility() && ` + onScreen("#ask") + " && " + nothingScrollsInside)
+	p.predict()
 	p.pick("#truth select", "kind-7")
 	p.click("#truth button")
-	p.see("#truth button", "Saved")
+	p.see("#truth", "Saved: kind-7")
 	p.clean()
 }
 
@@ -89,10 +90,10 @@ func TestReloadKeepsTabAndAddsNoRecentRequest(t *testing.T) {
 	p := open(t, n.WebUILink())
 	p.ready()
 	p.click("#to-privacy")
-	p.do(chromedp.Navigate(n.URL()))
+	p.do(chromedp.Reload())
 	p.wait(`document.querySelector("#in-short section")?.checkVisibility()`)
-	p.ready()
 	p.click("#to-ask")
+	p.ready()
 	p.enter("#value-2", "1.4")
 	p.click("#ask")
 	p.see("#rounds", "petal_length 1.4")
@@ -100,7 +101,7 @@ func TestReloadKeepsTabAndAddsNoRecentRequest(t *testing.T) {
 	p.clean()
 }
 
-// On a busy machine, news come faster than maps. If each began a new map, none would ever be drawn.
+// On a busy machine, changes come faster than maps. If each began a new map, none would ever be drawn.
 func TestMapUpdatesAreCoalescedWhileOneIsLoading(t *testing.T) {
 	p := open(t, startNodes(t, dataset.Iris(), 1)[0].URL())
 	p.ready()
@@ -108,12 +109,16 @@ func TestMapUpdatesAreCoalescedWhileOneIsLoading(t *testing.T) {
 		window.maps = 0;
 		window.fetch = (path, how) => (maps += path === "/consensus", held.then(() => real(path, how)));
 	})(fetch)`)
-	p.eval(pageModule + `.then(({ showMap }) => { for (let trust = 0; trust < 20; trust++) showMap({ trust }); })`)
+	p.pick("#map-x", "sepal_length")
 	p.wait("maps > 0")
+	for range 10 {
+		p.pick("#map-x", "sepal_length")
+		p.pick("#map-x", "sepal_width")
+	}
 	p.eval("release()")
 	p.ready()
 	if maps := p.eval("maps"); maps != "2" {
-		t.Errorf("20 news asked for %s maps, want the first and the last", maps)
+		t.Errorf("21 changes asked for %s maps, want the first and the last", maps)
 	}
 }
 
@@ -123,7 +128,7 @@ func TestMapShowsBusyIndicator(t *testing.T) {
 	const isShown = `document.getElementById("map-busy").checkVisibility({visibilityProperty: true})`
 	p.wait("!" + isShown)
 	p.eval(`((real, held = new Promise((go) => { window.release = go; })) => { window.fetch = (...how) => held.then(() => real(...how)); })(fetch)`)
-	p.pick("#map-x", "0")
+	p.pick("#map-x", "sepal_length")
 	p.wait(isShown)
 	p.eval("release()")
 	p.wait("!" + isShown)

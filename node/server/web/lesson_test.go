@@ -35,7 +35,7 @@ func playTableLesson(t *testing.T, teacher, ana, bo *person) {
 	teacher.wait(`document.querySelector('th.unused [aria-label="Use Name"]:checked').checkVisibility()`)
 	teacher.look("table-3-first-rows")
 	teacher.press("#learn", kb.Enter)
-	teacher.seeAfterReload("predicts Survived")
+	teacher.seeTask("predicts Survived")
 	teacher.wait(hasFocus("#data-outcome"))
 	teacher.see("#data-outcome code", "--drop Boat")
 	teacher.see("#model-about", "accuracy")
@@ -51,7 +51,7 @@ func playTableLesson(t *testing.T, teacher, ana, bo *person) {
 
 	for name, student := range map[string]*person{"ana": ana, "bo": bo} {
 		student.join("#welcome-join", name)
-		student.seeAfterReload(name + " predicts Survived")
+		student.seeTask(name + " predicts Survived")
 		student.wait(hasFocus("#data-outcome"))
 		student.see("#data-outcome", "has arrived")
 	}
@@ -83,9 +83,9 @@ func playTableLesson(t *testing.T, teacher, ana, bo *person) {
 	nextDay(t, teacher, ana, bo)
 	teacher.wait(`document.querySelector("#switch-hand-out input")?.checked`)
 	teacher.see("#data-now", "ship.csv")
-	ana.seeAfterReload("ana predicts Survived")
+	ana.seeTask("ana predicts Survived")
 	ana.wait(`document.getElementById("param-max_depth")?.value === "1"`)
-	bo.seeAfterReload("bo predicts Survived")
+	bo.seeTask("bo predicts Survived")
 	bo.wait(`document.querySelector("#switch-lend input")?.checked`)
 	ana.see("#model-place", "Rank 3 of 3")
 }
@@ -99,7 +99,7 @@ func TestALessonWithPicturesAndTheKeyboardAlone(t *testing.T) {
 		p.see("#preview-pictures", "night10")
 		p.look("pictures-1-labels")
 		p.press("#learn", kb.Enter)
-		p.seeAfterReload("predicts label")
+		p.seeTask("predicts label")
 		p.wait(hasFocus("#data-outcome"))
 	}
 	teacher.pressAndChoose("#own-test-folder", skies(t, "exam", 10, 7))
@@ -127,9 +127,9 @@ func TestALessonWithPicturesAndTheKeyboardAlone(t *testing.T) {
 
 	nextDay(t, teacher, ana, bo)
 	teacher.see("#test-now", "exam")
-	ana.seeAfterReload("ana predicts label")
+	ana.seeTask("ana predicts label")
 	ana.wait(`document.getElementById("param-n_neighbors")?.value === "3"`)
-	bo.seeAfterReload("bo predicts label")
+	bo.seeTask("bo predicts label")
 	bo.see("#model-place", "of 3")
 }
 

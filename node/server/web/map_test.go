@@ -141,8 +141,8 @@ func TestMapMarkerCoversNoClassName(t *testing.T) {
 	p := open(t, startNodes(t, passengers, 2)[0].WebUILink())
 	p.see("#map-say", "survived: yes")
 	for place, deck := range map[string]string{"75%": "A", "25%": "B"} { // the names are at 25%
-		p.eval(`document.getElementById("value-1").value = "` + deck + `"`)
-		p.click("#ask")
+		p.pick("#value-1", deck)
+		p.predict()
 		p.wait(`document.querySelector(".big .marker").style.top === "` + place + `"`)
 		p.wait(`(() => {
 			const marker = document.querySelector(".big .marker").getBoundingClientRect();

@@ -19,7 +19,7 @@ func TestNewCompetitionKeepsOldScoresDownloadable(t *testing.T) {
 	teacher.arrowTo("#preview-label", "Survived")
 	teacher.see("#preview-rows th.predicted", "Survived")
 	teacher.press("#learn", kb.Enter)
-	teacher.seeAfterReload("predicts Survived")
+	teacher.seeTask("predicts Survived")
 	teacher.wait(hasFocus("#data-outcome"))
 	teacher.press("#team-hand-out input", " ")
 	teacher.wait(hasFocus("#team-hand-out-invite"))

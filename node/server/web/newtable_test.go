@@ -27,10 +27,10 @@ func TestHandedOutTableAndItsCorrectionReachMember(t *testing.T) {
 	teacher.see("#preview-rows th.predicted", "Survived")
 	teacher.press("#learn", kb.Enter)
 	teacher.press("#confirm .primary", kb.Enter) // ana has the flowers
-	teacher.seeAfterReload("predicts Survived")
+	teacher.seeTask("predicts Survived")
 	teacher.wait(hasFocus("#data-outcome"))
 	teacher.press("#team-hand-out input", " ")
-	ana.seeAfterReload("ana predicts Survived")
+	ana.seeTask("ana predicts Survived")
 	ana.see("#data-outcome", "has arrived")
 
 	ana.see("#try-1 td:nth-child(4)", "%")

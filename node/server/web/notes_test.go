@@ -11,7 +11,7 @@ import (
 	"caucus/ml/dataset"
 )
 
-func TestAskFollowsAJoin(t *testing.T) {
+func TestExampleFollowsAJoin(t *testing.T) {
 	nodes := startNodes(t, dataset.Iris(), 2)
 	p := open(t, nodes[0].WebUILink())
 	p.see("#answer", "All 2 predict")
@@ -44,7 +44,7 @@ func wideTable(t *testing.T) *dataset.Dataset {
 
 func TestAskShowsWhatMattersOfThirtyFeatures(t *testing.T) {
 	p := open(t, startNodes(t, wideTable(t), 1)[0].WebUILink())
-	p.wait(`document.getElementById("value-29").offsetParent && !document.getElementById("value-0").offsetParent`)
+	p.wait(`document.getElementById("value-29").offsetParent && !document.getElementById("value-0")`)
 	p.wait(`document.querySelectorAll("#map-say .region").length === 2`)
 	p.clean()
 }
@@ -52,7 +52,7 @@ func TestAskShowsWhatMattersOfThirtyFeatures(t *testing.T) {
 func TestBatchFoldsHintsAway(t *testing.T) {
 	p := open(t, startNodes(t, dataset.Iris(), 1)[0].WebUILink())
 	p.wait(`document.getElementById("decided")`)
-	p.drop("sepal_length,sepal_width,petal_length,petal_width,plot\n5.1,3.5,1.4,0.2,north\n")
+	p.predictFile("sepal_length,sepal_width,petal_length,petal_width,plot\n5.1,3.5,1.4,0.2,north\n")
 	p.see("#scored", "Hints (1)")
 	p.holds(`document.querySelector("#scored .hints:not([open])").textContent.includes("no model receives these columns: plot")`)
 	p.holds(`!document.querySelector("#scored .banner")`)

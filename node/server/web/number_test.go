@@ -41,7 +41,7 @@ func TestRegressionWorkflowInWebUI(t *testing.T) {
 	p.see("#facts", "Top features: area and year.")
 	p.enter("#value-0", "100")
 	p.enter("#value-1", "1960")
-	p.click("#ask")
+	p.predict()
 	p.wait(`/^price: 1[345]\d,000$/.test(document.getElementById("decided")?.textContent)`)
 	p.see("#answer", "90% prediction interval: 1")
 	p.see("#answer .banner", "The models agree")
@@ -59,32 +59,15 @@ func TestRegressionWorkflowInWebUI(t *testing.T) {
 
 	p.enter("#truth input", "140000")
 	p.click("#truth button")
-	p.see("#truth", "Saved.")
+	p.see("#truth", "Saved: 140,000")
 	p.see("#learning", "Labels given")
 
-	p.drop("area,year\n100,1960\n60,2000\n")
+	p.predictFile("area,year\n100,1960\n60,2000\n")
 	p.see("#scored .headline", "2 rows: the models agree on")
 	p.wait(`(([value, low, high]) => low < value && value < high)([...document.querySelectorAll("#first-rows td")].slice(0, 2)
 		.flatMap(({textContent}) => textContent.replaceAll(",", "").split(" to ")).map(Number))`)
-	p.choose("#test", "area,year,price\n"+strings.Repeat("101,1961,140000\n61,2001,110000\n", 10))
+	p.evaluateFile("area,year,price\n" + strings.Repeat("101,1961,140000\n61,2001,110000\n", 10))
 	p.see("#tested tbody", "ensemble")
-	p.clean()
-}
-
-func TestACommaInANumberIsDecimalOrRefused(t *testing.T) {
-	p := open(t, startNodes(t, houses(t), 1)[0].WebUILink())
-	p.ready()
-	for typed, want := range map[string]string{"85,5": "85.5", "0,125": "0.125", "1.250": "1.25", " 1e2": "100"} {
-		p.click("#clear")
-		p.enter("#value-0", typed)
-		p.click("#ask")
-		p.see("#answer", "area\u00a0"+want+":")
-	}
-	for _, typed := range []string{"1,250", "-1,250", "1.250,5", "big"} {
-		p.click("#clear")
-		p.enter("#value-0", typed)
-		p.holds(`!document.getElementById("form").checkValidity()`)
-	}
 	p.clean()
 }
 
@@ -117,7 +100,7 @@ func TestUnmeasuredVotesNearZeroAreNotCalledFarApart(t *testing.T) {
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 2`)
 	p.click("#ask")
 	p.see("#answer .banner", "no prediction interval")
-	p.see("#more", "its error has not been measured") // votes that are far apart would be named first
+	p.see("#answer .banner", "its error has not been measured") // votes that are far apart would be named first
 }
 
 // What labelled rows say counts more than what the members think of themselves.

@@ -19,6 +19,7 @@ import (
 	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
 
 	"caucus/tests/headless"
 )
@@ -123,8 +124,9 @@ func (p *page) click(element string) { p.t.Helper(); p.do(chromedp.Click(chromed
 
 func (p *page) enter(field, value string) {
 	p.t.Helper()
-	p.do(chromedp.Clear(chromedp.CSS(field)))
-	p.typeInto(field, value)
+	p.do(chromedp.Focus(chromedp.CSS(field), chromedp.NodeVisible))
+	p.eval("document.activeElement.select()")
+	p.keys(kb.Backspace + value)
 }
 
 // typeInto focuses an element, and presses keys. chromedp.SendKeys would read its attributes without their lock.
@@ -137,6 +139,40 @@ func (p *page) typeInto(element, keys string) {
 func (p *page) choose(field, text string) {
 	p.t.Helper()
 	p.do(chromedp.SetUploadFiles(chromedp.CSS(field), []string{p.file(text)}))
+}
+
+// predictFile drops a table, and presses the button of the tab Batch.
+func (p *page) predictFile(text string) { p.t.Helper(); p.sendFile(p.file(text), "#file-predict") }
+
+// evaluateFile is like predictFile, for the tab Scores.
+func (p *page) evaluateFile(text string) {
+	p.t.Helper()
+	p.click("#to-test")
+	p.sendFile(p.file(text), "#test-evaluate")
+}
+
+func (p *page) sendFile(path, button string) {
+	p.t.Helper()
+	p.eval(`addEventListener("drop", () => setTimeout(() => { window.hasDropped = true; }, 20), {once: true}), window.hasDropped = false`)
+	p.dropPath(path)
+	p.wait("hasDropped") // the page has replaced an earlier file of that name
+	p.pressWhenReady(button, filepath.Base(path))
+}
+
+// pressWhenReady presses the button that sends a chosen file.
+func (p *page) pressWhenReady(button, name string) {
+	p.t.Helper()
+	p.wait(fmt.Sprintf(`((button) => !button.disabled && button.closest("section").querySelector(".zone").textContent.includes(%q))(document.querySelector(%q))`, name, button))
+	p.click(button)
+}
+
+// predict presses Predict, and waits for the prediction and its map. It presses again if the weights have changed meanwhile.
+func (p *page) predict() {
+	p.t.Helper()
+	for isOutdated := true; isOutdated; isOutdated = p.eval(`Boolean(document.getElementById("outdated"))`) == "true" {
+		p.click("#ask")
+		p.wait(`!document.querySelector('[aria-busy="true"]')`)
+	}
 }
 
 // drop lets a file fall on the page, in the top left corner.
@@ -254,7 +290,7 @@ func (p *page) paste(property string) string {
 // ready waits until the answer and its map are there.
 func (p *page) ready() {
 	p.t.Helper()
-	p.wait(`document.getElementById("map-say") && !document.querySelector('[aria-busy="true"]')`)
+	p.wait(`document.querySelector("#map-area > *") && !document.querySelector('[aria-busy="true"]')`)
 }
 
 // see waits until an element shows a text.

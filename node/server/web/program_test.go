@@ -121,14 +121,8 @@ func nextDay(t *testing.T, people ...*person) {
 	}
 }
 
-// seeAfterReload waits for a part of "NAME predicts TARGET", which the title and the header say after the page has loaded again.
-func (p *person) seeAfterReload(text string) {
+// seeTask waits for a part of "NAME predicts TARGET", which the title and the header say.
+func (p *person) seeTask(text string) {
 	p.t.Helper()
-	condition := fmt.Sprintf(`(document.title.split(" – ")[0] + " " + document.getElementById("task")?.textContent).includes(%q)`, text)
-	for end := time.Now().Add(patience); time.Now().Before(end); { // each try fails while the page loads
-		if p.poll(condition) == nil {
-			return
-		}
-	}
-	p.t.Fatalf("the page is not loaded again with %q; it says: %s", text, p.eval("document.body.innerText"))
+	p.wait(fmt.Sprintf(`(document.title.split(" – ")[0] + " " + document.getElementById("task").textContent).includes(%q)`, text))
 }

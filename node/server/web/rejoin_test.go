@@ -18,14 +18,14 @@ func TestARemovedTeacherIsToldHowToRejoin(t *testing.T) {
 	teacher.arrowTo("#preview-label", "Survived")
 	teacher.see("#preview-rows th.predicted", "Survived")
 	teacher.press("#learn", kb.Enter)
-	teacher.seeAfterReload("predicts Survived")
+	teacher.seeTask("predicts Survived")
 	teacher.wait(hasFocus("#data-outcome"))
 	teacher.press("#team-admin", " ") // without an administrator, any member can remove her
 	teacher.press("#team-hand-out input", " ")
 	teacher.wait(hasFocus("#team-hand-out-invite"))
 	teacher.copyInvitation("#invite")
 	ana.join("#welcome-join", "ana")
-	ana.seeAfterReload("ana predicts Survived")
+	ana.seeTask("ana predicts Survived")
 
 	const members, buttons = `document.querySelectorAll("#members .state.is-on").length`, `document.querySelectorAll("#members .remove").length`
 	for _, p := range []*person{teacher, ana} {

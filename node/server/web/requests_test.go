@@ -16,6 +16,7 @@ import (
 
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
+	"caucus/node/server"
 	"caucus/tests/proxy"
 )
 
@@ -25,7 +26,7 @@ const pageModule = `void import(document.querySelector("script[type=module]").sr
 // A countingProxy stands where a tunnel would. Unlike page.requests, it does not see what the browser has cached.
 type countingProxy struct {
 	*httptest.Server
-	streamStatus atomic.Int32  // if set, a stream gets this status and no event
+	holdsStreams atomic.Bool   // a lasting stream gets no event
 	closed       chan struct{} // gets a value when a stream has ended
 
 	mu    sync.Mutex
@@ -39,10 +40,9 @@ func newCountingProxy(t *testing.T, n *node.Node) *countingProxy {
 		counter.mu.Lock()
 		counter.paths = append(counter.paths, r.URL.Path)
 		counter.mu.Unlock()
-		if strings.HasSuffix(r.URL.Path, "/events") {
+		if strings.HasPrefix(r.URL.Path, "/events") && r.URL.RawQuery == "" {
 			defer func() { counter.closed <- struct{}{} }()
-			if status := counter.streamStatus.Load(); status != 0 {
-				w.WriteHeader(int(status))
+			if counter.holdsStreams.Load() {
 				return
 			}
 		}
@@ -95,13 +95,13 @@ func TestAGuestSendsFewRequests(t *testing.T) {
 	teacher, _ := startClass(t)
 	proxy := newCountingProxy(t, teacher)
 	p := openWithQuickTimers(t, teacher, proxy)
-	const isLoaded = `document.querySelector("#ranking li") && document.getElementById("map-draw").offsetParent`
+	const isLoaded = `document.querySelector("#ranking li") && document.getElementById("decided")`
 	p.wait(isLoaded)
-	proxy.expect(t, "/ /board/events /card /consensus /page.css /page.js /theme.js")
+	proxy.expect(t, "/ /card /consensus /events/public /page.css /page.js /theme.js")
 
 	p.do(chromedp.Reload())
 	p.wait(isLoaded)
-	proxy.expect(t, "/ /board/events /card /consensus")
+	proxy.expect(t, "/ /card /consensus /events/public")
 
 	startNode(t, contestant(t, "bo", 9), []*node.Node{teacher})
 	p.see("#ranking", "bo")
@@ -112,15 +112,27 @@ func TestAGuestSendsFewRequests(t *testing.T) {
 
 func TestGuestWithoutEventStreamPollsRarely(t *testing.T) {
 	teacher, _ := startClass(t)
-	for _, status := range []int32{http.StatusTooManyRequests, http.StatusOK} { // too many guests, and a proxy that passes no events
-		proxy := newCountingProxy(t, teacher)
-		proxy.streamStatus.Store(status)
+	expect := func(proxy *countingProxy, want string) {
+		t.Helper()
 		p := openWithQuickTimers(t, teacher, proxy)
 		p.see("#ranking", "ana")
-		p.wait(`document.getElementById("map-draw").offsetParent`)
+		p.wait(`document.getElementById("decided")`)
 		p.skipHalfAMinute()
-		proxy.expect(t, "/ /board /board/events /card /consensus /page.css /page.js /theme.js")
+		proxy.expect(t, want)
+		p.holds(`document.getElementById("trouble").hidden`)
 	}
+	holding := newCountingProxy(t, teacher)
+	holding.holdsStreams.Store(true)
+	expect(holding, "/ /card /consensus /events/public /events/public /page.css /page.js /theme.js")
+
+	for range server.MaxGuestStreams {
+		stream, err := http.Post(teacher.URL()+"/events/public", "", nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer stream.Body.Close()
+	}
+	expect(newCountingProxy(t, teacher), "/ /card /consensus /events/public /page.css /page.js /theme.js")
 }
 
 func TestAHiddenTabClosesItsStream(t *testing.T) {
@@ -155,6 +167,7 @@ func TestMapAndScoreboardOfStudentLoadOnlyOnRequest(t *testing.T) {
 	p.see("#scoreboard", "teacher")
 	p.click("#to-ask")
 	p.holds(`!document.getElementById("map-say")`)
+	p.predict()
 	p.typeInto("#map-draw", "\r")
 	p.ready()
 	p.look("the map is drawn")

@@ -84,6 +84,7 @@ func TestLayoutDoesNotShiftWhileVotesArrive(t *testing.T) {
 	startNode(t, node.Config{Name: "anastasia-with-a-long-name", Model: held{thermometer{2, 5}, &lock}}, []*node.Node{n})
 	p := open(t, n.WebUILink())
 	p.see("#answer .summary", "2 of 2")
+	p.predict() // only then is there a place for the true value
 	p.wait(`[...document.querySelectorAll("#votes .whole")].every((name) => name.scrollWidth <= name.clientWidth)`)
 	const places = `[...document.querySelectorAll("#decided, #votes tr, #why, #truth, footer")].map((element) => element.getBoundingClientRect().top)`
 	before := p.eval(places)
@@ -124,7 +125,7 @@ func TestSavedImageHasPredictionAndNoSecret(t *testing.T) {
 		}
 	}
 	p.click("#copy-picture")
-	p.see("#said", "Copied")
+	p.see("#copy-picture", "Copied")
 	if got := p.paste("files[0].type"); got != "image/png" {
 		t.Errorf("it copies %s", got)
 	}

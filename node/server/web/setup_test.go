@@ -35,11 +35,14 @@ func TestDroppedFilesBecomeTrainingOrTestData(t *testing.T) {
 	p.press("#keep-5", " ")
 	p.see("#preview-rows th.dropped", evil)
 	p.click("#learn")
-	p.seeAfterReload("predicts Survived")
+	p.seeTask("predicts Survived")
 	p.holds(`!document.getElementById("fields").textContent.includes("onerror")`)
 
 	p.wait(hasFocus("#data-outcome"))
 	p.dropOn("#my-test", write(t, filepath.Join(t.TempDir(), "exam.csv"), table))
+	p.see("#confirm", "Make exam.csv the hidden test? Its rows or images go to the members.")
+	p.holds(`!document.getElementById("test-now").textContent.includes("exam.csv")`)
+	p.click("#confirm .primary")
 	p.see("#test-now", "exam.csv")
 	p.see("#data-now", "100% #1 ship.csv")
 	p.see("#uploads li:last-child", "kB")
@@ -93,7 +96,7 @@ func TestWideRegressionTableIsPreviewedAndTrained(t *testing.T) {
 	})`)
 	p.look("wide-first-rows")
 	p.click("#learn")
-	p.seeAfterReload("predicts price")
+	p.seeTask("predicts price")
 	p.wait(hasFocus("#data-outcome"))
 	p.wait(`document.querySelector("#kind [value=bayes]").disabled`)
 	p.arrowTo("#kind", "boost")
@@ -106,7 +109,7 @@ func TestAnotherTableAsksFirstAndIsNotHandedOut(t *testing.T) {
 	teacher.see("#welcome", "Use my own data")
 	teacher.dropOn("#welcome", write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()))
 	teacher.click("#learn")
-	teacher.seeAfterReload("predicts Survived")
+	teacher.seeTask("predicts Survived")
 	teacher.click("#team-hand-out input")
 	teacher.wait(hasFocus("#team-hand-out-invite"))
 	teacher.see("#invite-line", "caucus serve --join") // the line for a class comes a moment later, and resets "Copied"
@@ -125,7 +128,7 @@ func TestAnotherTableAsksFirstAndIsNotHandedOut(t *testing.T) {
 
 	teacher.keys(kb.Enter)
 	teacher.press("#confirm .primary", kb.Enter)
-	teacher.seeAfterReload("predicts kind")
+	teacher.seeTask("predicts kind")
 	teacher.see("#data-now", "stays on this machine")
 	teacher.wait(`!document.querySelector("#switch-hand-out input").checked`)
 }
@@ -170,7 +173,7 @@ func TestDroppedColumnsAndTargetCarryOverToNewFile(t *testing.T) {
 		p.pick("#preview-label", target)
 		p.see("#preview-rows th.predicted", target)
 		p.press("#learn", kb.Enter)
-		p.seeAfterReload("predicts " + target)
+		p.seeTask("predicts " + target)
 		p.wait(hasFocus("#data-outcome"))
 	}
 	const private = "Fare, tax and tip" // --drop also takes this for a list

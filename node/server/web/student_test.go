@@ -33,7 +33,7 @@ func TestALessonOfTriesWithTheKeyboardAlone(t *testing.T) {
 	ana.holds(`!document.getElementById("scores").open`)
 	ana.look("tries-1-own-table-board")
 	ana.press("#board-take", kb.Enter)
-	ana.seeAfterReload("ana predicts Survived")
+	ana.seeTask("ana predicts Survived")
 	ana.see("#taken-rows tbody", "Passenger")
 	ana.see("#try-1 td:nth-child(4)", "100%")
 	ana.look("tries-2-start")
@@ -76,7 +76,7 @@ func (p *person) learnPassengers(label string) {
 	p.arrowTo("#preview-label", label)
 	p.see("#preview-rows th.predicted", label)
 	p.press("#learn", kb.Enter)
-	p.seeAfterReload("predicts " + label)
+	p.seeTask("predicts " + label)
 	p.wait(hasFocus("#data-outcome"))
 }
 

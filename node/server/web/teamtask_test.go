@@ -37,7 +37,7 @@ func TestJoiningWithoutDataShowsTeamsTargetAndFeatures(t *testing.T) {
 	p.wait(hasFocus("#preview-title"))
 	p.see("#preview-rows th.predicted", "price")
 	p.press("#learn", kb.Enter)
-	p.seeAfterReload("predicts price")
+	p.seeTask("predicts price")
 	p.see("#node", "Team of 4")
 	p.wait(`document.getElementById("team-task").hidden`)
 }

@@ -20,7 +20,7 @@ func TestALessonOnTheProjectorWithTheKeyboardAlone(t *testing.T) {
 	teacher.arrowTo("#preview-label", "Fare")
 	teacher.see("#preview-rows th.predicted", "Fare")
 	teacher.press("#learn", kb.Enter)
-	teacher.seeAfterReload("predicts Fare")
+	teacher.seeTask("predicts Fare")
 	teacher.wait(hasFocus("#data-outcome"))
 	teacher.press("#team-hand-out input", " ")
 	teacher.wait(hasFocus("#team-hand-out-invite"))
@@ -28,7 +28,7 @@ func TestALessonOnTheProjectorWithTheKeyboardAlone(t *testing.T) {
 	teacher.look("projector-2-asked")
 	teacher.copyInvitation("#team-hand-out-invite")
 	ana.join("#welcome-join", "ana")
-	ana.seeAfterReload("ana predicts Fare")
+	ana.seeTask("ana predicts Fare")
 
 	teacher.openTab("#to-test")
 	teacher.see("#references", "Ensemble of 2")

@@ -18,8 +18,8 @@ var page = template.Must(template.ParseFS(files, "assets/index.html"))
 
 // Has reports whether name is the path of an embedded file. The page itself is /.
 func Has(name string) bool {
-	_, err := fs.Stat(files, path.Join("assets", name))
-	return err == nil
+	info, err := fs.Stat(files, path.Join("assets", name))
+	return name == "/" || err == nil && !info.IsDir()
 }
 
 // Handler serves the page and its files.
@@ -33,6 +33,10 @@ func Handler() http.Handler {
 		h.Set("Cache-Control", "no-cache")
 		if found, ok := resources()[r.URL.Path]; ok {
 			found.serve(w, r)
+			return
+		}
+		if !Has(r.URL.Path) { // the file server would list a folder
+			http.NotFound(w, r)
 			return
 		}
 		server.ServeHTTP(w, r)

@@ -3,6 +3,7 @@
 package web_test
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -26,7 +27,7 @@ func TestOwnerPredictsLabelsAndRemovesMember(t *testing.T) {
 
 	p.enter("#value-2", "1.4")
 	p.enter("#value-3", "0.2")
-	p.click("#ask")
+	p.predict()
 	p.see("#decided", "setosa")
 	p.wait(`document.querySelectorAll(".votes tbody tr").length === 3`)
 	p.see("#answer .banner", "Confident prediction")
@@ -37,7 +38,6 @@ func TestOwnerPredictsLabelsAndRemovesMember(t *testing.T) {
 	p.see("#rounds", "All 3 predict setosa")
 
 	p.ready()
-	p.eval(`document.getElementById("decided").remove()`)
 	p.click(".big .plot")
 	p.see("#decided", "versicolor")
 
@@ -67,7 +67,7 @@ func TestGuestPredictsWithoutOwnerControls(t *testing.T) {
 	p.see("#decided", "virginica")
 	p.wait(`!/team|member|only this/i.test(document.getElementById("ask-tab").innerText)`)
 	p.see("#answer .likely", "virginica")
-	p.wait(`document.querySelector(".plot")`)
+	p.ready()
 	for _, part := range []string{"#invite", "#to-team", "#to-recent", "#truth button"} {
 		p.wait(`!document.querySelector("` + part + `")?.checkVisibility()`)
 	}
@@ -101,7 +101,7 @@ func TestMemberWithSimilarRowsHasMostWeight(t *testing.T) {
 	p.wait(`document.getElementById("map-x").selectedOptions[0].text === "length"`) // the most important feature
 
 	p.enter("#value-0", "15") // is long for one, and short for those who only know 100 and more
-	p.click("#ask")
+	p.predict()
 	p.see("#answer .asked", "length\u00a015") // the answer before it had the same summary
 	p.see("#answer .summary", "1 of 3 predicts long")
 	p.see("#answer .banner", "Confident prediction.") // the two others do not matter
@@ -198,11 +198,11 @@ func TestLargeCSVIsPredictedCompletely(t *testing.T) {
 		fmt.Fprintf(&csv, "\"no. %d,\n left,\n below\",,,%.1f,%.1f\n", i, 1+float64(i%60)/10, 0.1+float64(i%25)/10)
 	}
 	p := open(t, startNodes(t, dataset.Iris(), 3)[0].URL())
-	p.drop(csv.String())
+	p.predictFile(csv.String())
 	p.see("#scored .headline", "6,000 rows: ")
 	p.see("#scored tbody", "no. ")
 
-	answers := p.download("#scored a", "rows-answers.csv")
+	answers := p.download("#download", "rows-answers.csv")
 	table, err := dataset.Read(strings.NewReader(answers), dataset.Options{Label: "prediction"})
 	if err != nil {
 		t.Fatal(err)
@@ -218,7 +218,7 @@ func TestEvaluationShowsScoresAndConfusionMatrix(t *testing.T) {
 	p.click("#to-test")
 	p.click("#test-title")
 	p.enter("#column", "kind")
-	p.choose("#test", "petal_length,petal_width,kind\n"+strings.Repeat("1.45,0.21,setosa\n4.41,1.32,versicolor\n4.42,1.33,virginica\n", 20))
+	p.evaluateFile("petal_length,petal_width,kind\n" + strings.Repeat("1.45,0.21,setosa\n4.41,1.32,versicolor\n4.42,1.33,virginica\n", 20))
 	p.see("#tested .headline", ".")
 	p.see("#tested .scores", "ensemble67")
 	p.wait(`document.querySelector(".matrix tbody tr:last-child").textContent === "virginica0200"`)
@@ -274,7 +274,8 @@ func startNode(t *testing.T, c node.Config, others []*node.Node) *node.Node {
 		}
 		c.Join = []identity.Link{link}
 	}
-	c.Listen, c.Log = "127.0.0.1:0", slog.New(slog.DiscardHandler)
+	c.Listen = cmp.Or(c.Listen, "127.0.0.1:0")
+	c.Log = slog.New(slog.DiscardHandler)
 	n, err := node.Start(t.Context(), c)
 	if err != nil {
 		t.Fatal(err)
@@ -284,4 +285,13 @@ func startNode(t *testing.T, c node.Config, others []*node.Node) *node.Node {
 		t.Fatal(err)
 	}
 	return n
+}
+
+func trained(t *testing.T, table *dataset.Dataset, kind string) ml.Model {
+	t.Helper()
+	model, err := train.New(t.Context(), table, train.Options{Kind: kind})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return model
 }

@@ -52,24 +52,29 @@ func TestForSelectorTogglesSelfWeight(t *testing.T) {
 	p.wait(`!document.getElementById("for").parentElement.hidden`)
 	p.see("#decided", "price: 15")
 	p.pick("#for", api.ForAnyone)
+	p.see("#outdated", "has changed")
+	p.click("#ask")
 	p.see("#decided", "price: 7")
 
-	p.drop("area\n100\n120\n")
+	p.predictFile("area\n100\n120\n")
 	p.see("#scored", "something else in 2 rows")
 	p.pick("#file-for", api.ForAnyone)
+	p.see("#file-outdated", "has changed")
+	p.click("#file-predict")
 	p.see("#scored .headline", "2 rows")
 	p.wait(`!document.getElementById("scored").textContent.includes("something else")`)
-	p.choose("#test", "area,price\n"+strings.Repeat("100,102000\n120,123000\n", 10))
+	p.evaluateFile("area,price\n" + strings.Repeat("100,102000\n120,123000\n", 10))
 	p.see("#tested tbody", "ensemble (for anyone)")
 	p.clean()
 }
 
 func TestForAnyoneSettingIsDefaultAndCanBeOverridden(t *testing.T) {
 	p := open(t, towns(t, api.ForAnyone, true).WebUILink())
-	p.wait(`[...document.querySelectorAll(".whose")].every((list) => list.value === "anyone")`)
+	p.wait(`["for", "file-for", "test-for"].every((id) => document.getElementById(id).value === "anyone")`)
 	p.see("#worth", "Does the team beat your model? No.")
 	p.see("#worth", "of your own rows: RMSE ")
 	p.pick("#for", api.ForMe)
+	p.click("#ask")
 	p.see("#decided", "price: 15")
 	p.clean()
 }

@@ -5,6 +5,7 @@ package laptop_test
 import (
 	"bytes"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -81,26 +82,38 @@ func TestStudentsBehindTunnelDetectPartition(t *testing.T) {
 func TestGuestsGetALimitedNumberOfStreams(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		l := newLesson(t, 300)
-		open := func(want int) *http.Response {
-			reply, err := t.Local.Client().Post(l.tunnel.URL+"/board/events", "", nil)
-			if err != nil || reply.StatusCode != want {
-				t.Fatalf("want status %d: %v, %v", want, reply, err)
+		open := func() *http.Response {
+			reply, err := t.Local.Client().Post(l.tunnel.URL+"/events/public", "", nil)
+			if err != nil {
+				t.Fatal(err)
 			}
 			t.Cleanup(func() { reply.Body.Close() })
 			return reply
 		}
-		first := open(http.StatusOK)
-		for range server.MaxGuestStreams - 1 {
-			open(http.StatusOK)
+		endsAtOnce := func(reply *http.Response) bool {
+			time.AfterFunc(10*time.Second, func() { reply.Body.Close() })
+			events, err := io.ReadAll(reply.Body)
+			if !bytes.Contains(events, []byte("event:card")) || !bytes.Contains(events, []byte("event:board")) {
+				t.Errorf("the guest gets %q", events)
+			}
+			return err == nil && bytes.Contains(events, []byte("event:end"))
 		}
-		open(http.StatusTooManyRequests)
+		first := open()
+		for range server.MaxGuestStreams - 1 {
+			open()
+		}
+		if !endsAtOnce(open()) {
+			t.Error("one guest too many has a stream")
+		}
 		owner := openPage(t, l.teacher.Browser, l.teacher.URL, l.teacher.Password)
 		if time.Sleep(time.Second); owner.board.Load() == nil {
 			t.Error("the guests have shut out the owner")
 		}
 		first.Body.Close()
 		time.Sleep(time.Second)
-		open(http.StatusOK)
+		if endsAtOnce(open()) {
+			t.Error("a free stream is not used")
+		}
 	})
 }
 

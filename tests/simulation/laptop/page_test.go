@@ -53,7 +53,7 @@ func (p *page) load() {
 func (p *page) listen() {
 	request := "POST /events"
 	if p.password == "" {
-		request = "POST /board/events"
+		request = "POST /events/public"
 	}
 	events := p.send(request, "")
 	defer events.Close()

@@ -1,6 +1,8 @@
 // The team's administrator: the offer to become it, the warnings about it, and the recent removals.
-import { banner, el, fill, timeOrDay, warnings } from "./dom.js";
 import { watchSetup } from "./settings.js";
+import { el, fill } from "./ui/dom.js";
+import { timeOrDay } from "./ui/format.js";
+import { banner, warnings } from "./ui/widgets.js";
 
 /**
  * These fields are those of Members in node/api/team.go.

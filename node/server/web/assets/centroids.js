@@ -1,9 +1,9 @@
 // The settings groups and person, in the tab "Privacy".
-import { call } from "./api.js";
-import { el } from "./dom.js";
 import { outcome } from "./outcome.js";
 import { change, watchCard, watchSetup } from "./settings.js";
 import { fold } from "./steps.js";
+import { call } from "./store/api.js";
+import { el } from "./ui/dom.js";
 import { pathOf } from "./upload.js";
 
 export function centroidsPart() {

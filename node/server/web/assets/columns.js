@@ -1,8 +1,10 @@
 // The table that was handed out to this node: its first rows, and the columns that the model uses.
-import { call } from "./api.js";
-import { byId, el, fill, keepNames, rowCount, whole } from "./dom.js";
 import { showProblem } from "./outcome.js";
 import { watchSetup } from "./settings.js";
+import { call } from "./store/api.js";
+import { byId, el, fill } from "./ui/dom.js";
+import { rowCount } from "./ui/format.js";
+import { whole } from "./ui/widgets.js";
 
 /** @typedef {{columns: string[], label: string, usable: string[], rows: string[][], count: number}} TakenTable the reply of GET /table */
 
@@ -50,7 +52,6 @@ async function load({ taken, settings: { ignore = [], model, params } }) {
  * @param {string[]} ignored
  */
 function draw({ columns, usable, rows, count: total }, ignored) {
-  keepNames(columns.map((name) => ({ name })));
   fill("taken-count", rows.length < total && `First ${rowCount(rows.length)}. `, "Grey columns are unused.");
   fill("taken-rows", el("table", null,
     el("thead", null, el("tr", null, columns.map((name) => el("th", { scope: "col" }, whole(name))))),

@@ -1,6 +1,8 @@
 // The tables of all members side by side. Ranges are bars on one line.
-import { call } from "./api.js";
-import { banner, byId, el, fill, groupBy, line, sentence, svg, warnings } from "./dom.js";
+import { call } from "./store/api.js";
+import { byId, el, fill, groupBy, svg } from "./ui/dom.js";
+import { sentence } from "./ui/format.js";
+import { banner, line, warnings } from "./ui/widgets.js";
 
 const most = 15; // findings, and columns of a wide table
 const mostShown = 2; // findings; the others are folded with the columns

@@ -1,12 +1,13 @@
 // Step 1, the data: what the model is trained on, and the way to other data.
 import { rowsPart } from "./columns.js";
-import { byId, el, fill, rowCount } from "./dom.js";
 import { noteList, outcome } from "./outcome.js";
 import { openPreview, whereItStays } from "./preview.js";
 import { saveOnClick } from "./report.js";
 import { change, watchCard, watchSetup } from "./settings.js";
+import { showTab } from "./shell/tabs.js";
 import { fold, step } from "./steps.js";
-import { showTab } from "./tabs.js";
+import { byId, el, fill } from "./ui/dom.js";
+import { rowCount } from "./ui/format.js";
 import { chooser, upload } from "./upload.js";
 import { uploadsPart } from "./uploads.js";
 
@@ -41,7 +42,7 @@ export async function bringData(choice) {
 
 /** offerData opens the place for a table or a folder. */
 export function offerData() {
-  showTab(byId("to-setup"));
+  showTab("setup");
   byId("data-zone").hidden = false;
   byId("data-table").focus();
 }

@@ -1,6 +1,5 @@
 // The scores and diagnostics of a model, as its node has measured them.
-import { percent } from "./dom.js";
-import { rounded } from "./number.js";
+import { percent, rounded } from "./ui/format.js";
 
 const list = (names) => new Intl.ListFormat("en-GB").format(names);
 

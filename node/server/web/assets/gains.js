@@ -1,7 +1,9 @@
 // The members' own reports as a dumbbell chart: each one's score alone, and with the ensemble. The chart is a table.
-import { roundTicks } from "./axis.js";
-import { el, groupBy, line, percent, place, svg, table, whole } from "./dom.js";
-import { term } from "./terms.js";
+import { roundTicks } from "./ask/axis.js";
+import { el, groupBy, place, svg } from "./ui/dom.js";
+import { percent } from "./ui/format.js";
+import { term } from "./ui/terms.js";
+import { line, table, whole } from "./ui/widgets.js";
 
 /**
  * @typedef {{name: string, verdict?: string, metric?: string, metric_alone?: number, metric_together?: number, offline?: boolean}} Gain

@@ -1,6 +1,7 @@
 // The ways in: a line for teammates, an address for phones, and the password for the owner.
-import { call, forgetPassword, keepPassword } from "./api.js";
-import { byId, copyBox, el, fill } from "./dom.js";
+import { call, forgetPassword, keepPassword } from "./store/api.js";
+import { byId, el, fill } from "./ui/dom.js";
+import { copyBox } from "./ui/widgets.js";
 
 const isLocal = (url) => url.startsWith("http://127.");
 

@@ -1,13 +1,13 @@
 // Step 3, the team: joining with the line of a teammate, inviting, and handing out a table.
-import { byId, el, fill } from "./dom.js";
 import { mailPart } from "./mail.js";
 import { teamSize } from "./members.js";
 import { nameForm } from "./name.js";
 import { clearOutcome, outcome } from "./outcome.js";
 import { change, watchSetup } from "./settings.js";
+import { showTab } from "./shell/tabs.js";
 import { fold, step } from "./steps.js";
 import { switchFor } from "./switches.js";
-import { showTab } from "./tabs.js";
+import { byId, el, fill } from "./ui/dom.js";
 import { testPart } from "./uploads.js";
 
 const line = el("input", { id: "join-line", required: true, autofocus: true, autocomplete: "off", spellcheck: "false", placeholder: "caucus serve --join \u2026" });
@@ -51,7 +51,7 @@ export function teamPart() {
 }
 
 function goToAsk() {
-  showTab(byId("to-ask"));
+  showTab("ask");
   byId("to-ask").focus();
 }
 
@@ -67,7 +67,7 @@ async function join(event) {
   const hasJoined = await change({ join: line.value.trim(), name: name.value.trim() || undefined }, "join-outcome", (setup) => {
     dialog.close();
     byId("preview").hidden = true;
-    showTab(byId("to-setup"));
+    showTab("setup");
     return welcomeToTeam(setup);
   });
   if (hasJoined) line.value = "";

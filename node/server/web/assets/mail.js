@@ -1,10 +1,10 @@
 // The .caucus files that teammates have sent. Each model in them votes as a member.
-import { byId, el, fill } from "./dom.js";
-import { isMail } from "./drop.js";
 import { outcome, showProblem } from "./outcome.js";
 import { change, watchSetup } from "./settings.js";
+import { isMail } from "./shell/drops.js";
+import { showTab } from "./shell/tabs.js";
 import { fold } from "./steps.js";
-import { showTab } from "./tabs.js";
+import { byId, el, fill } from "./ui/dom.js";
 import { upload } from "./upload.js";
 
 /** @type {string[]} */
@@ -35,7 +35,7 @@ export function mailPart() {
  * @param {File[]} files
  */
 export async function bringMail(files) {
-  showTab(byId("to-setup"));
+  showTab("setup");
   byId("my-mail").scrollIntoView({ block: "center" });
   const other = files.find(({ name }) => !isMail(name));
   if (other) return showProblem("mail-outcome", new Error(`The name ${other.name} does not end in .caucus. Only exported model files can be added here.`));

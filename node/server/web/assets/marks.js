@@ -1,7 +1,9 @@
 // The tests that this node has kept, with buttons that save their scores.
-import { call } from "./api.js";
-import { byId, el, fill, rowCount, whole } from "./dom.js";
 import { saveOnClick } from "./report.js";
+import { call } from "./store/api.js";
+import { byId, el, fill } from "./ui/dom.js";
+import { rowCount } from "./ui/format.js";
+import { whole } from "./ui/widgets.js";
 
 /**
  * Marks are the leaderboard of one test, as in node/api/board.go.

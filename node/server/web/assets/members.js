@@ -1,10 +1,13 @@
 // The table of the tab "Team". A row opens to show the details of its member.
 import { mayRemove } from "./admin.js";
-import { banner, count, el, fill, keepNames, percent, rowCount, sentence, task, timeOrDay, warnings, whole } from "./dom.js";
 import { baselineName, factLines, scoreFormat } from "./facts.js";
 import { showNetwork, versionStatus } from "./network.js";
 import { remove } from "./remove.js";
-import { term } from "./terms.js";
+import { store } from "./store/store.js";
+import { el, fill } from "./ui/dom.js";
+import { count, percent, rowCount, sentence, timeOrDay } from "./ui/format.js";
+import { term } from "./ui/terms.js";
+import { banner, warnings, whole } from "./ui/widgets.js";
 import { showWeighting } from "./weighting.js";
 
 /**
@@ -62,7 +65,7 @@ const opened = new Set(); // ids
  * canVote reports whether a member votes now, itself or by what it has lent.
  * @param {Member} m
  */
-export const canVote = (m) => !m.excluded && (m.state === "online" || (m.state === "offline" && Boolean(m.copy || m.from_file || m.lent_answers)));
+const canVote = (m) => !m.excluded && (m.state === "online" || (m.state === "offline" && Boolean(m.copy || m.from_file || m.lent_answers)));
 
 /**
  * showMembers shows the reply of GET /members.
@@ -88,9 +91,8 @@ function draw() {
   if (!team) return;
   const all = [...team.members, ...team.absent ?? []], [self] = all;
   const format = scoreFormat(all.map(({ error }) => error));
-  const heads = ["Name", "Model", "Status", "URL", "Latency", task.isNumber ? "MAE" : "Accuracy", "Weight"];
+  const heads = ["Name", "Model", "Status", "URL", "Latency", store.card.number ? "MAE" : "Accuracy", "Weight"];
   const online = `${all.filter((m) => m.state !== "offline" || m.from_file).length} of ${all.length} online`;
-  keepNames(all);
   showWeighting(all);
   showNetwork(all.map((m) => ({ ...m, weight: canVote(m) ? weights.get(m.id) : undefined, isMuted: muted.has(m.id) })));
   fill("members-online", online);

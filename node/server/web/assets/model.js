@@ -1,13 +1,16 @@
 // Step 2, the model: its score, its rank on the leaderboard, and its algorithm and hyperparameters.
 import { watchBoard } from "./board.js";
 import { columnsPart, hasNoTick, untickedColumns } from "./columns.js";
-import { banner, byId, el, fill, percent, sentence, task, whole } from "./dom.js";
 import { factWarnings, scoreFormat } from "./facts.js";
 import { outcome, showProblem } from "./outcome.js";
 import { change, watchCard, watchSetup } from "./settings.js";
+import { showTab } from "./shell/tabs.js";
 import { fold, step } from "./steps.js";
-import { showTab } from "./tabs.js";
-import { term } from "./terms.js";
+import { store } from "./store/store.js";
+import { byId, el, fill } from "./ui/dom.js";
+import { percent, sentence } from "./ui/format.js";
+import { term } from "./ui/terms.js";
+import { banner, whole } from "./ui/widgets.js";
 
 /** @type {import("./settings.js").Setup} */
 let setup;
@@ -56,7 +59,7 @@ function showScores({ kind: algorithm, accuracy, number, facts, later }) {
       score && stat(number ? "MAE" : "Accuracy", score),
       facts && stat("Baseline", facts.fixed),
       later && stat("On later dates", later.error ?? later.accuracy ?? 0)),
-    banner(warnings.filter(Boolean).map((text) => ["warn", "", text])));
+    banner(warnings.flatMap((text) => text || []).map((text) => ["warn", "", text])));
 }
 
 /** @type {import("./settings.js").Watcher} */
@@ -67,6 +70,7 @@ function show(now) {
   else showPlace(lastBoard);
   fill("model-about", setup.about?.map((line) => el("p", null, line)));
   const model = JSON.stringify([setup.settings.model, setup.settings.params]);
+  disableUnfitKinds();
   if (model === inForm) return; // what was typed stays
   inForm = model;
   byId("train").classList.toggle("primary", Boolean(setup.taken)); // a student's next step is always another model
@@ -77,8 +81,8 @@ function show(now) {
 }
 
 /** disableUnfitKinds lets nobody choose a kind that cannot learn what the node predicts. */
-export function disableUnfitKinds() {
-  for (const option of kind.options) option.disabled = Boolean(task.isNumber) && onlyForLabels.includes(option.value);
+function disableUnfitKinds() {
+  for (const option of kind.options) option.disabled = Boolean(store.ownCard?.number) && onlyForLabels.includes(option.value);
 }
 
 /** showKind shows the settings of the chosen kind. An empty field means the default. */
@@ -145,13 +149,13 @@ function showPlace(board) {
  */
 function takeButton(place) {
   const take = () => change({ data: "", test: "", model: "auto" }, `${place}-outcome`, ({ taken }) => {
-    showTab(byId("to-setup"));
+    showTab("setup");
     return { outcome: "data-outcome", focus: "data-outcome", text: `Your model is trained on the table from ${taken}.` };
   });
   return el("button", { id: `${place}-take`, class: "primary", onclick: take }, "Use that table");
 }
 
 function goToBoard() {
-  showTab(byId("to-test"));
+  showTab("test");
   byId("to-test").focus();
 }

@@ -1,10 +1,10 @@
 // The node's events, for the diagram and the activity of the tab "Team". However many come, it keeps a fixed number,
 // and draws at a fixed rate.
-import { call, listen, untilVisible } from "./api.js";
-import { byId, el, fill, sentence } from "./dom.js";
-import { question, row } from "./form.js";
+import { repeatedQuestion } from "./ask/prediction.js";
 import { showConnection, showTraffic } from "./network.js";
-import { asSent } from "./photo.js";
+import { call, listen, untilVisible } from "./store/api.js";
+import { byId, el, fill } from "./ui/dom.js";
+import { sentence } from "./ui/format.js";
 
 /**
  * A NodeEvent is an Event of node/api/event.go.
@@ -131,15 +131,14 @@ function drawList(id, events) {
   if (!isSame) fill(id, items); // else it would undo a selection
 }
 
-/** predict sends the row of the tab "Ask". Its votes come back as events, like those of any other client's request. */
+/** predict repeats the last request of the tab "Ask", so it sends nothing that was only typed. Its votes come back as events. */
 async function predict() {
   fill("network-said");
   fill("network-problem");
   try {
-    const body = { features: question(row()), for: "", show: false, why: false };
-    const { summary } = await call("/consensus?wait=all", asSent(body)); // also for votes that are not needed
+    const { summary } = await call("/consensus?wait=all", repeatedQuestion()); // also for votes that are not needed
     fill("network-said", sentence(summary));
   } catch (problem) {
-    fill("network-problem", sentence(/** @type {Error} */ (problem).message), " The row is the one under Ask.");
+    fill("network-problem", sentence(/** @type {Error} */ (problem).message), " The row is the last one that was predicted under Ask.");
   }
 }

@@ -1,8 +1,8 @@
 // The name of the node. Who keeps a test is asked for one, since the title of the leaderboard has it.
-import { byId, el } from "./dom.js";
 import { outcome } from "./outcome.js";
 import { change, watchSetup } from "./settings.js";
 import { unfold } from "./steps.js";
+import { byId, el } from "./ui/dom.js";
 
 /**
  * nameForm makes a form with the id PLACE-name. It has the class "asks" while a keeper has chosen no name.

@@ -1,7 +1,9 @@
 // The network diagram of the tab "Team": a ring of the members, their links, and the last rounds on those links.
-import { byId, colour, el, fill, percent, rowCount, svg, swatch, timeOrDay, whole } from "./dom.js";
 import { isLinked, layOut, route } from "./layout.js";
-import { grouped } from "./number.js";
+import { colour } from "./ui/classes.js";
+import { byId, el, fill, svg } from "./ui/dom.js";
+import { grouped, percent, rowCount, timeOrDay } from "./ui/format.js";
+import { swatch, whole } from "./ui/widgets.js";
 
 /**
  * @typedef {import("./members.js").Member & {weight?: number, isMuted: boolean}} Peer
@@ -132,7 +134,7 @@ function drawLink(m, from, to) {
 const hasTravelled = (vote) => vote.outcome === "ok" && !vote.lent;
 
 /** @param {NodeEvent} event */
-const ink = (event) => colour(event.label) || "accent";
+const ink = (event) => colour(event.label ?? "") || "accent";
 
 /**
  * @param {Peer} m

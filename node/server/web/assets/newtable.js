@@ -1,8 +1,8 @@
 // A table that a teammate has handed out while this node runs.
-import { byId, el } from "./dom.js";
 import { outcome } from "./outcome.js";
 import { change, watchSetup } from "./settings.js";
-import { showTab } from "./tabs.js";
+import { showTab } from "./shell/tabs.js";
+import { byId, el } from "./ui/dom.js";
 
 const text = el("p", { role: "status" });
 const offer = el("section", { id: "new-table", class: "stack", hidden: true },
@@ -40,7 +40,7 @@ function show() {
 function take() {
   hasTried = true;
   change({}, "new-table-outcome", ({ taken }) => {
-    showTab(byId("to-setup"));
+    showTab("setup");
     return { outcome: "data-outcome", focus: "data-outcome", text: `The table of ${taken} has arrived, and your model is trained on it.` };
   });
 }

@@ -1,6 +1,8 @@
 // How a change goes: its progress, its problem or its result, each beside the place where it was made.
-import { byId, copyBox, el, fill, prose, sentence } from "./dom.js";
 import { unfold } from "./steps.js";
+import { byId, el, fill } from "./ui/dom.js";
+import { sentence } from "./ui/format.js";
+import { copyBox, prose } from "./ui/widgets.js";
 
 /**
  * @typedef {object} Done
@@ -51,12 +53,11 @@ export function showProblem(id, problem) {
 }
 
 /**
- * showDone says that a change has worked, in place of all older news. It outlasts the reload that new data brings.
+ * showDone says that a change has worked, in place of all older news.
  * @param {Done} done
  * @param {string} command that does the same
  */
 export function showDone(done, command) {
-  sessionStorage.setItem("done", JSON.stringify([done, command]));
   for (const other of document.querySelectorAll(".outcome")) other.replaceChildren();
   fill(done.outcome, message("good", done.text), done.spoken && el("p", { class: "visually-hidden" }, done.spoken), command && sameCommand(command));
   bringIntoView(done.outcome);
@@ -70,34 +71,30 @@ export function showDone(done, command) {
  */
 function sameCommand(command) {
   const box = copyBox(command);
-  box.querySelector("code").replaceChildren(...command.split(/(--[\w-]+)/).map((part, i) => (i % 2 ? el("span", null, part) : part)));
+  box.querySelector("code")?.replaceChildren(...command.split(/(--[\w-]+)/).map((part, i) => (i % 2 ? el("span", null, part) : part)));
   return el("details", { class: "same small" }, el("summary", null, "Equivalent command"), box);
-}
-
-/** showLastDone shows what was said before the page was loaded again, once. */
-export function showLastDone() {
-  const last = JSON.parse(sessionStorage.getItem("done") ?? "null");
-  if (last) showDone(last[0], last[1]);
-  sessionStorage.removeItem("done");
 }
 
 /**
  * @param {"good" | "bad"} level
  * @param {string} text
+ * @param {{name: string}[]} [named] columns that the node does not have yet
  */
-export const message = (level, text) => el("div", { class: `banner ${level}` },
+export const message = (level, text, named) => el("div", { class: `banner ${level}` },
   el("span", { class: "icon", "aria-hidden": "true" }, level === "good" ? "\u2713" : "!"),
-  el("div", null, text.split("\n").map((line) => el("p", null, prose(capitalised(line))))));
+  el("div", null, text.split("\n").map((line) => el("p", null, prose(capitalised(line, named))))));
 
 /**
  * noteList shows the notes of the terminal.
  * @param {string[] | null} notes
+ * @param {{name: string}[]} [named]
  */
-export const noteList = (notes) => Boolean(notes?.length) && el("ul", { class: "notes muted small", "aria-label": "Notes" },
-  notes?.map((note) => el("li", null, prose(capitalised(note)))));
+export const noteList = (notes, named) => Boolean(notes?.length) && el("ul", { class: "notes muted small", "aria-label": "Notes" },
+  notes?.map((note) => el("li", null, prose(capitalised(note, named)))));
 
 /**
  * capitalised begins a text of the node as a sentence. It may end with a command, so it gets no full stop.
  * @param {string} text
+ * @param {{name: string}[]} [named]
  */
-export const capitalised = (text) => sentence(text).slice(0, text.length);
+export const capitalised = (text, named) => sentence(text, named).slice(0, text.length);

@@ -1,12 +1,14 @@
 // An upload as Caucus reads it. Here people choose the target, and the columns to use.
-import { call } from "./api.js";
-import { byId, count, el, fill, keepNames, rowCount, share } from "./dom.js";
-import { columns as features } from "./form.js";
-import { hintsIn, notesOf } from "./notes.js";
 import { clearOutcome, message, noteList, outcome, showProblem, showProgress } from "./outcome.js";
 import { change } from "./settings.js";
+import { call } from "./store/api.js";
+import { store } from "./store/store.js";
 import { teamTarget } from "./teamtask.js";
-import { term } from "./terms.js";
+import { byId, el, fill } from "./ui/dom.js";
+import { count, rowCount } from "./ui/format.js";
+import { hintsIn, notesOf } from "./ui/notes.js";
+import { term } from "./ui/terms.js";
+import { share } from "./ui/widgets.js";
 import { pathOf } from "./upload.js";
 
 /**
@@ -116,6 +118,7 @@ export async function openPreview(name, settings) {
   const named = reading.label, replaces = reading["hand-out"] === false;
   if (!await read({}, "data-outcome", [])) return;
   // A file with most of the model's features is a corrected table, so its hidden test goes on by default.
+  const features = store.card.columns;
   const isCorrection = replaces && 2 * features.filter((feature) => shownColumns.includes(feature.name)).length > features.length;
   if (isCorrection) reading["hand-out"] = true;
   if (!named) preselectTarget();
@@ -211,7 +214,6 @@ function show(preview) {
   const cells = JSON.stringify([columns, preview.rows]);
   if (cells !== shownCells) { // else a click that is under way would be lost
     shownCells = cells;
-    keepNames(columns.map((name) => ({ name })));
     label.replaceChildren(...columns.map((name) => el("option", { value: name }, name)));
     fill("preview-rows", firstRows(columns, preview.rows ?? []));
   }
@@ -223,9 +225,9 @@ function show(preview) {
   const most = Math.max(...labels.map(({ rows }) => rows));
   fill("preview-pictures", preview.pictures && labels.map(({ name, rows }) =>
     el("li", null, el("span", { class: "whole" }, name), share(rows / most, "accent", count(rows)))));
-  const notes = notesOf(preview);
-  fill("preview-notes", noteList(notes.filter(({ isHint }) => !isHint).map(({ text }) => text)), hintsIn(notes));
-  fill("preview-problem", preview.problem && message("bad", preview.problem));
+  const notes = notesOf(preview), named = columns.map((name) => ({ name }));
+  fill("preview-notes", noteList(notes.filter(({ isHint }) => !isHint).map(({ text }) => text), named), hintsIn(notes));
+  fill("preview-problem", preview.problem && message("bad", preview.problem, named));
   clearOutcome("preview-outcome");
 }
 

@@ -1,61 +1,27 @@
-// What leaves this node: its sheet, and the switch that keeps questions on its machine.
-import { call, hasPassword, keepHere, staysHere } from "./api.js";
-import { byId, el, fill, prose, rowCount, sentence, table } from "./dom.js";
+// What leaves this node: its privacy report, and its labelled rows.
+import { openTab, whenShown } from "./shell/tabs.js";
 import { fold } from "./steps.js";
-import { whenShown } from "./tabs.js";
+import { call } from "./store/api.js";
+import { watchParts } from "./store/store.js";
+import { byId, el, fill } from "./ui/dom.js";
+import { rowCount, sentence } from "./ui/format.js";
+import { prose, table } from "./ui/widgets.js";
 
 const mostRows = 13; // of a table that is not folded, with its titles
 const openAnswers = 3; // of the summary, on a node without switches
 
-/** makePrivacy prepares the tab and the switch. */
-export function makePrivacy(card, ask) {
-  byId("here").onchange = () => {
-    keepHere(byId("here").checked);
-    dispatchEvent(new Event("here-changed"));
-    ask();
-  };
-  addEventListener("storage", () => showHere(byId("here").disabled)); // all tabs of the browser share the choice
-  if (hasPassword() && card.columns.some((column) => column.hidden)) offerRareWords().catch(console.error);
-  whenShown("privacy-tab", showSheet);
+let hasChangedLabels = false; // since the tab was opened
+
+/** makePrivacy prepares the tab. */
+export function makePrivacy() {
+  whenShown("privacy", () => {
+    hasChangedLabels = false;
+    showSheet();
+  });
+  watchParts(["card", "labels"], () => openTab() === "privacy" && showSheet());
   byId("share-labels").onclick = share;
   byId("undo-labels").onclick = () => change("/labels/undo");
   byId("clear-labels").onclick = () => confirm("Delete all labelled rows of this node? This cannot be undone.") && change("/labels/clear");
-}
-
-/**
- * showPrivacy takes the card of a node that may have new settings. With --here, its questions always stay.
- * @param {{here?: boolean}} card
- */
-export function showPrivacy(card) {
-  showHere(Boolean(card.here));
-  if (!byId("privacy-tab").hidden) showSheet();
-}
-
-/**
- * showHere updates the box "Predict locally", and announces a change as the event "here-changed".
- * @param {boolean} isForced the node runs with --here
- */
-function showHere(isForced) {
-  const box = byId("here"), wasChecked = box.checked;
-  Object.assign(box, { checked: isForced || staysHere(), disabled: isForced });
-  if (box.checked !== wasChecked) dispatchEvent(new Event("here-changed"));
-}
-
-/** offerRareWords lets the owner choose them in the form. The rows that the page makes up never have them. */
-async function offerRareWords() {
-  const { columns } = await call("/card");
-  columns.forEach(({ values = [] }, i) => {
-    const list = byId(`value-${i}`).list, listed = Array.from(list?.options ?? [], ({ value }) => value);
-    list?.append(...values.filter((word) => !listed.includes(word)).map((word) => el("option", { value: word }, word)));
-  });
-}
-
-/** showLocked is all that a guest sees of a node with --members-only. */
-export function showLocked() {
-  document.body.classList.replace("loading", "locked");
-  byId("node").textContent = "Members only";
-  byId("login-why").textContent = "This node serves nobody without its password.";
-  if (byId("join").hidden) byId("login").showModal();
 }
 
 /** share asks the node's question, and then shares the rows that it was about. */
@@ -72,7 +38,8 @@ async function share() {
 async function change(path) {
   try {
     await call(path, {});
-    await showSheet(true);
+    hasChangedLabels = true;
+    await showSheet();
   } catch (problem) {
     byId("labels-changed").textContent = sentence(problem.message);
   }
@@ -93,7 +60,7 @@ function showLabelled({ node, given, withheld = 0, shared = 0, shareable = 0 }, 
     withheld > 0 && ` Your node withholds ${rowCount(withheld)} that you labelled under “Predict locally”.`);
 }
 
-async function showSheet(hasChanged = false) {
+async function showSheet() {
   try {
     const [{ sections: [inShort, ...sections] }, labels] = await Promise.all([call("/privacy"), call("/labels")]);
     const section = ({ title, lines }) => el("section", { class: "stack" }, el("h2", null, title), lines.map(showLine));
@@ -101,7 +68,7 @@ async function showSheet(hasChanged = false) {
     const hasRoom = document.body.classList.contains("read-only"); // it has no switches
     fill("in-short", el("section", null, el("h2", null, "What leaves this node"), inShort.lines.map((line, i) => showAnswer(line, i, open[i] ?? (hasRoom && i < openAnswers)))));
     fill("sheet", sections.map(section));
-    showLabelled(labels, hasChanged);
+    showLabelled(labels, hasChangedLabels);
   } catch (problem) {
     fill("sheet");
     fill("in-short", el("section", { class: "bad-text", role: "alert" }, sentence(problem.message)));

@@ -1,8 +1,9 @@
 // The leaderboard: a ranking for a projector, which moves as members change their models.
-import { hasPassword } from "./api.js";
 import { watchBoard } from "./board.js";
-import { bar, byId, el, fill, groupBy, rowCount, sentence, whole } from "./dom.js";
-import { showTab } from "./tabs.js";
+import { store } from "./store/store.js";
+import { byId, el, fill, groupBy } from "./ui/dom.js";
+import { rowCount, sentence } from "./ui/format.js";
+import { bar, whole } from "./ui/widgets.js";
 
 /** @typedef {import("./board.js").Board} Board */
 /** @typedef {import("./board.js").Entry} Entry */
@@ -21,11 +22,8 @@ const scores = /** @type {HTMLDetailsElement} */ (byId("scores"));
 let shown = new Map(); // by the id of the member
 let hadBoard = false;
 
-/**
- * makeRanking shows the leaderboard whenever there is one.
- * @param {() => string} ownName returns the name of this node
- */
-export function makeRanking(ownName) {
+/** makeRanking shows the leaderboard whenever there is one. */
+export function makeRanking() {
   const button = /** @type {HTMLButtonElement} */ (byId("full-screen"));
   button.hidden = !document.fullscreenEnabled;
   button.onclick = () => (document.fullscreenElement ? document.exitFullscreen() : section.requestFullscreen());
@@ -35,10 +33,9 @@ export function makeRanking(ownName) {
     document.body.classList.toggle("has-board", board !== null);
     section.hidden = board === null;
     // After a change of name, the leaderboard can have the new one first.
-    showScoresHeading(board !== null && [ownName(), board.entries.find(({ own }) => own)?.name].includes(board.keeper), Boolean(board?.is_main));
+    showScoresHeading(board !== null && [store.card.name, board.entries.find(({ own }) => own)?.name].includes(board.keeper), Boolean(board?.is_main));
     if (board) showBoard(board);
     else if (document.fullscreenElement === section) document.exitFullscreen();
-    if (!board && !hasPassword() && !byId("test-tab")?.hidden) showTab(byId("to-ask"));
   });
 }
 

@@ -1,6 +1,6 @@
 // The banner of a node whose team has a new link: it was removed, or was offline during a removal.
-import { byId, el } from "./dom.js";
 import { offerJoining } from "./join.js";
+import { byId, el } from "./ui/dom.js";
 
 const why = el("span");
 const banner = el("div", { id: "link-outdated", class: "banner bad actions", role: "alert", hidden: true },

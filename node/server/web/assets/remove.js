@@ -1,6 +1,7 @@
 // Removes a member, after a dialog that asks whether the offline members stay.
-import { call } from "./api.js";
-import { byId, el, sentence } from "./dom.js";
+import { call } from "./store/api.js";
+import { byId, el } from "./ui/dom.js";
+import { sentence } from "./ui/format.js";
 
 /**
  * These types are those of node/api/team.go.

@@ -1,17 +1,7 @@
 // Saving the leaderboard, or the scoreboard, as a file.
-import { byId, el, fill, sentence } from "./dom.js";
-
-/**
- * fetchReport returns the file of a route. A link could not send the password.
- * @param {string} path
- */
-async function fetchReport(path) {
-  const reply = await fetch(path, { headers: { Authorization: `Bearer ${sessionStorage.getItem("password")}` } })
-    .catch(() => Promise.reject(new Error("This node is not responding. Is it still running?")));
-  if (reply.ok) return reply.blob();
-  const problem = await reply.json().catch(() => ({}));
-  throw new Error(problem.error ?? `The node replied with status ${reply.status}.`);
-}
+import { download } from "./store/api.js";
+import { byId, el, fill } from "./ui/dom.js";
+import { sentence } from "./ui/format.js";
 
 /**
  * saveOnClick lets a button save a file, and returns it.
@@ -27,7 +17,7 @@ export function saveOnClick(button, path, name, problems = "not-saved") {
     button.textContent = "Saving\u2026";
     fill(problems);
     try {
-      el("a", { download: name, href: URL.createObjectURL(await fetchReport(path)) }).click();
+      el("a", { download: name, href: URL.createObjectURL(await download(path)) }).click();
     } catch (problem) {
       fill(problems, el("p", { class: "banner bad" }, `Nothing was saved. ${sentence(/** @type {Error} */ (problem).message)}`));
     }

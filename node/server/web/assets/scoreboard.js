@@ -1,13 +1,16 @@
 // The scoreboard: how good each member is, and all together.
-import { call } from "./api.js";
-import { banner, bar, byId, count, el, fill, line, prose, sentence, table, task, whole } from "./dom.js";
 import { addFootRow, chartTitle, gainsChart } from "./gains.js";
-import { hintsIn, notesOf, warningsIn } from "./notes.js";
-import { term } from "./terms.js";
+import { call } from "./store/api.js";
+import { store } from "./store/store.js";
+import { byId, el, fill } from "./ui/dom.js";
+import { count, sentence } from "./ui/format.js";
+import { hintsIn, notesOf, warningsIn } from "./ui/notes.js";
+import { term } from "./ui/terms.js";
+import { banner, bar, line, prose, table, whole } from "./ui/widgets.js";
 import { offerAction } from "./worth.js";
 
 /**
- * @typedef {import("./notes.js").Note} Note
+ * @typedef {import("./ui/notes.js").Note} Note
  * @typedef {{kind: string, name: string, label?: string, model?: string, text: Record<string, string>, bar: number[], optional?: boolean}} CellLine
  * @typedef {{columns: {title: string, label?: string, optional?: boolean}[], lines: CellLine[], remarks?: string[]}} Cells
  * @typedef {{text: string, severity: string}} Finding
@@ -18,11 +21,11 @@ const COLOURS = { joint: "accent all", anyone: "accent all", member: "accent", b
 
 let last = 0; // request; the reply to an older one is no longer shown
 
-byId("scores").ontoggle = () => task.role === "student" && showOwnScoreboard();
+byId("scores").ontoggle = () => store.card.role === "student" && showOwnScoreboard();
 
 /** showOwnScoreboard shows it for the rows of this node, if its tab is open. A student must unfold it, too. */
 export async function showOwnScoreboard() {
-  if (byId("test-tab").hidden || (task.role === "student" && !byId("scores").open)) return;
+  if (byId("test-tab").hidden || (store.card.role === "student" && !byId("scores").open)) return;
   const mine = ++last;
   if (!byId("scoreboard").firstChild) fill("scoreboard", el("p", { class: "muted" }, "Evaluating\u2026"));
   try {

@@ -1,7 +1,10 @@
-// The settings of the node: one place reads them, changes them, and tells the parts of the page.
-import { call, patch } from "./api.js";
-import { el, keepNames, sentence } from "./dom.js";
+// Changes the settings of the node.
 import { capitalised, clearOutcome, showDone, showProblem, showProgress } from "./outcome.js";
+import { call, patch } from "./store/api.js";
+import { loadSettings } from "./store/connection.js";
+import { store, watchParts } from "./store/store.js";
+import { el } from "./ui/dom.js";
+import { sentence } from "./ui/format.js";
 
 /**
  * These types are those of node/api/settings.go.
@@ -11,15 +14,7 @@ import { capitalised, clearOutcome, showDone, showProblem, showProgress } from "
  * @typedef {{name: string, about: string, params: {name: string, default: string, about: string}[] | null}} Kind
  * @typedef {{name: string, bytes: number, in_use: boolean}} Upload
  *
- * @typedef {object} Card the reply of GET /card
- * @property {string} kind
- * @property {string} [target]
- * @property {number} [rows]
- * @property {{name: string, picture?: unknown}[]} columns
- * @property {number} [accuracy]
- * @property {{error?: number}} [number]
- * @property {{error?: number, accuracy?: number}} [later]
- * @property {{fixed: number, give_away?: string[]}} [facts]
+ * @typedef {import("./store/types.js").Card} Card
  *
  * @typedef {object} Setup
  * @property {Settings} settings
@@ -43,13 +38,6 @@ import { capitalised, clearOutcome, showDone, showProblem, showProgress } from "
 
 const pause = 300; // ms between two looks at the progress
 
-/** @type {Watcher[]} */
-const watchers = [];
-/** @type {((card: Card) => void)[]} */
-const cardWatchers = [];
-let shown = ""; // what the watchers have got last, as JSON
-let requests = 0;
-let newest = 0; // the last of these requests that has been answered
 /** @type {{outcome: string, ended: Promise<boolean>} | undefined} */
 let running;
 
@@ -57,31 +45,13 @@ let running;
  * watchSetup calls back whenever the settings or the uploads are other ones.
  * @param {Watcher} callback
  */
-export const watchSetup = (callback) => watchers.push(callback);
+export const watchSetup = (callback) => watchParts(["setup", "uploads", "ownCard"], ({ setup, uploads }) => setup.values && callback(setup, uploads));
 
 /**
  * watchCard calls back with the model card at the same times.
  * @param {(card: Card) => void} callback
  */
-export const watchCard = (callback) => cardWatchers.push(callback);
-
-/** refresh asks the node for its settings, uploads and model card. */
-export async function refresh() {
-  const mine = ++requests;
-  /** @type {Setup} */
-  const setup = await call("/settings");
-  /** @type {Upload[]} */
-  const uploads = setup.fixed ? [] : await call("/files") ?? [];
-  /** @type {Card} */
-  const card = await call("/card");
-  const now = JSON.stringify([{ ...setup, progress: undefined }, uploads, card]);
-  newest = Math.max(newest, mine);
-  if (mine < newest || now === shown) return;
-  shown = now;
-  keepNames(uploads);
-  for (const watcher of watchers) watcher(setup, uploads);
-  for (const watcher of cardWatchers) watcher(card);
-}
+export const watchCard = (callback) => watchSetup(() => store.ownCard && callback(store.ownCard));
 
 /**
  * followChange shows the progress of a change that began before this page was loaded.
@@ -97,9 +67,6 @@ export async function followChange(outcome) {
     await new Promise((done) => setTimeout(done, pause));
   }
 }
-
-/** changeEnded waits until no change from this page is under way. */
-export const changeEnded = () => running?.ended;
 
 /**
  * change gives the node new settings, and shows how that goes. It reports whether they hold now.
@@ -129,8 +96,7 @@ async function apply(settings, outcome, describe) {
   try {
     const setup = await sendAndAsk(mustLast(settings) ? "/settings?lasting=true" : "/settings", settings, outcome);
     if (!setup) return false;
-    dispatchEvent(new Event("settings-changed"));
-    await refresh();
+    await loadSettings();
     showDone(describe(setup), setup.command);
     return true;
   } catch (problem) {
@@ -186,7 +152,7 @@ async function send(path, settings, outcome) {
  * @param {string} question
  * @returns {Promise<boolean>}
  */
-function agrees(question) {
+export function agrees(question) {
   const dialog = el("dialog", { id: "confirm", class: "stack narrow", role: "alertdialog", "aria-labelledby": "confirm-title", "aria-describedby": "confirm-text" },
     el("h2", { id: "confirm-title" }, "Are you sure?"),
     el("p", { id: "confirm-text" }, sentence(question)),

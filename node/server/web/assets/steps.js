@@ -1,5 +1,5 @@
 // The building blocks of the tab "My node".
-import { el } from "./dom.js";
+import { el } from "./ui/dom.js";
 
 /**
  * step makes one of the numbered cards.

@@ -1,9 +1,10 @@
 // The switches that decide what leaves the node. The node has the sentence for each.
 import { adminOffer, equalsNote } from "./admin.js";
 import { centroidsPart } from "./centroids.js";
-import { byId, el, sentence } from "./dom.js";
 import { message, outcome } from "./outcome.js";
 import { change, watchSetup } from "./settings.js";
+import { byId, el } from "./ui/dom.js";
+import { sentence } from "./ui/format.js";
 
 /** @typedef {import("./settings.js").Switch} Switch */
 

@@ -1,6 +1,7 @@
 // The banner of a node that still runs the Iris example in a team with another task.
-import { byId, el, sentence } from "./dom.js";
 import { watchSetup } from "./settings.js";
+import { byId, el } from "./ui/dom.js";
+import { sentence } from "./ui/format.js";
 
 /**
  * As in node/api/team_task.go.

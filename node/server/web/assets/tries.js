@@ -1,11 +1,12 @@
 // A student's submissions with their scores, and a button that restores each.
-import { call } from "./api.js";
 import { watchBoard } from "./board.js";
-import { bar, el, fill, percent, sentence, task } from "./dom.js";
-import { pageShown } from "./drop.js";
-import { rounded } from "./number.js";
 import { outcome } from "./outcome.js";
 import { change, watchSetup } from "./settings.js";
+import { call } from "./store/api.js";
+import { store } from "./store/store.js";
+import { el, fill } from "./ui/dom.js";
+import { percent, rounded, sentence } from "./ui/format.js";
+import { bar } from "./ui/widgets.js";
 
 /**
  * A Try is an item of GET /tries, as in node/api/student.go.
@@ -39,19 +40,17 @@ export function triesPart() {
     update();
   });
   watchBoard(update);
-  addEventListener("restarted", update);
   return section;
 }
 
 async function load() {
   const mine = ++requests;
-  await pageShown; // only then is the task known
   /** @type {Try[]} */
   const tries = await call("/tries");
   if (mine !== requests || JSON.stringify(tries) === shown) return;
   shown = JSON.stringify(tries);
-  const fullBar = task.isNumber ? Math.max(...tries.map(({ mark }) => mark?.figure ?? 0)) || 1 : 1;
-  const figure = task.isNumber ? "MAE" : "accuracy";
+  const fullBar = store.ownCard?.number ? Math.max(...tries.map(({ mark }) => mark?.figure ?? 0)) || 1 : 1;
+  const figure = store.ownCard?.number ? "MAE" : "accuracy";
   const heads = ["No.", "Model", el("span", { title: "Cross-validated on the training table" }, `CV ${figure}`), `Test ${figure}`, el("span", { class: "visually-hidden" }, "Action")];
   const hasOutdated = tries.some((one) => one.is_outdated && one.mark?.text);
   const bestLabel = (tries.filter((one) => one.is_best).length > 1 ? "tied best" : "best") + (hasOutdated ? " since change" : "");
@@ -99,7 +98,7 @@ function drawTry(one, fullBar, bestLabel) {
     el("td", null, el("strong", null, model), one.is_best && el("span", { class: "pill good" }, bestLabel),
       one.is_outdated && el("span", { class: "pill", title: "From before the table or hidden test changed" }, "outdated"),
       el("small", { class: "muted", title: columns.join(", ") }, details.filter(Boolean).join(" \u00b7 "))),
-    el("td", null, task.isNumber ? rounded(figure, figure) : percent(figure)),
+    el("td", null, store.ownCard?.number ? rounded(figure, figure) : percent(figure)),
     el("td", null, mark?.text ? [el("strong", null, mark.text), bar([[mark.figure / fullBar, one.is_outdated ? "grey" : "accent"]])] : "\u2013"),
     el("td", null, one.is_current ? el("small", null, "In use")
       : el("button", { id: `back-${number}`, class: "chip", "aria-label": `Restore submission ${number}`, onclick: () => goBack(one) }, "Restore")));

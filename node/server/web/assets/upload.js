@@ -1,8 +1,9 @@
 // Bringing a file or a folder to the node: chosen with a button, or dropped.
-import { put } from "./api.js";
-import { el } from "./dom.js";
 import { clearOutcome, showProblem, showProgress } from "./outcome.js";
-import { refresh } from "./settings.js";
+import { put } from "./store/api.js";
+import { loadSettings } from "./store/connection.js";
+import { byId, el } from "./ui/dom.js";
+import { fieldOf } from "./ui/render.js";
 
 /**
  * A Choice is one file, or a folder. The files of a folder come with their paths inside it.
@@ -24,12 +25,17 @@ export const pathOf = (name) => `/files/${encodeURIComponent(name)}`;
  */
 export function chooser(id, texts, onChosen) {
   return ["table", "folder"].map((what, i) => {
-    const field = el("input", { type: "file", webkitdirectory: what === "folder", hidden: true, onchange: () => {
-      const files = [...field.files ?? []];
-      field.value = ""; // so that the same file can be chosen again
+    const fieldId = `${id}-${what}-field`;
+    /** @param {Event} event */
+    const onchange = (event) => {
+      const files = [...fieldOf(event).files ?? []];
+      fieldOf(event).value = ""; // so that the same file can be chosen again
       if (files.length) onChosen(what === "folder" ? chosenFolder(files) : files[0]);
-    } });
-    return [el("button", { id: `${id}-${what}`, type: "button", onclick: () => field.click() }, texts[i]), field];
+    };
+    return [
+      el("button", { id: `${id}-${what}`, type: "button", onclick: () => byId(fieldId).click() }, texts[i]),
+      el("input", { id: fieldId, type: "file", webkitdirectory: what === "folder", hidden: true, onchange }),
+    ];
   });
 }
 
@@ -44,7 +50,7 @@ function chosenFolder(files) {
 
 /**
  * dropped reads what was dropped. Several things, such as the folders cat and dog, are one folder.
- * @param {import("./drop.js").Drop} drop
+ * @param {import("./shell/drops.js").Drop} drop
  * @returns {Promise<Choice>}
  */
 export async function dropped({ files: [first], entries }) {
@@ -87,7 +93,7 @@ export async function upload(chosen, outcome) {
     if (files.reduce((bytes, file) => bytes + file.size, 0) > mostBytes) throw new Error(tooLarge);
     const { name } = await put(pathOf(choice.name), choice instanceof File ? choice : asForm(choice.files),
       (part) => showProgress(outcome, `Opening ${choice.name}`, part));
-    await refresh();
+    await loadSettings();
     clearOutcome(outcome);
     return name;
   } catch (problem) {

@@ -1,13 +1,17 @@
 // The test of the node, and the list of all that was uploaded.
-import { remove } from "./api.js";
-import { byId, el, fill, number } from "./dom.js";
-import { isMail } from "./drop.js";
 import { addMail } from "./mail.js";
 import { outcome, showProblem } from "./outcome.js";
 import { openPreview } from "./preview.js";
-import { change, refresh, watchSetup } from "./settings.js";
+import { agrees, change, watchSetup } from "./settings.js";
+import { isMail } from "./shell/drops.js";
 import { fold } from "./steps.js";
+import { remove } from "./store/api.js";
+import { loadSettings } from "./store/connection.js";
+import { byId, el, fill } from "./ui/dom.js";
+import { number } from "./ui/format.js";
 import { chooser, pathOf, upload } from "./upload.js";
+
+const whatLeaves = "Its rows or images go to the members. Its labels stay on this machine.";
 
 export function testPart() {
   watchSetup(({ settings: { test, "hand-out": handsOut } }) => {
@@ -19,7 +23,7 @@ export function testPart() {
   });
   return fold("my-test", "Test set and competition",
     el("div", { id: "test-now" }),
-    el("p", { class: "muted small" }, "A separate file can be the hidden test. Its rows or images go to the members. Its labels stay on this machine."),
+    el("p", { class: "muted small" }, `A separate file can be the hidden test. ${whatLeaves}`),
     el("div", { class: "actions" }, chooser("own-test", ["Choose a test file", "Choose a test folder"], bringTest),
       el("button", { id: "new-contest", hidden: true, onclick: beginContest }, "Start a new competition")),
     outcome("test-outcome"));
@@ -29,9 +33,18 @@ export function testPart() {
  * bringTest uploads a file or a folder, and makes it the test.
  * @param {import("./upload.js").Choice | Promise<import("./upload.js").Choice>} choice
  */
-export async function bringTest(choice) {
+async function bringTest(choice) {
   const name = await upload(choice, "test-outcome");
   if (name) await useTest(name);
+}
+
+/**
+ * offerTest asks before a dropped file becomes the hidden test: it may have missed the place for data.
+ * @param {Promise<import("./upload.js").Choice>} dropped
+ */
+export async function offerTest(dropped) {
+  const choice = await dropped;
+  if (await agrees(`Make ${choice.name} the hidden test? ${whatLeaves}`)) await bringTest(choice);
 }
 
 /** @param {string} test the name of an upload, or nothing */
@@ -61,7 +74,7 @@ export function uploadsPart() {
 async function deleteUpload(name) {
   try {
     await remove(pathOf(name));
-    await refresh();
+    await loadSettings();
     fill("uploads-outcome", el("p", { class: "small" }, `${name} is deleted.`));
     byId(byId("my-uploads").hidden ? "to-setup" : "my-uploads-title").focus();
   } catch (problem) {

@@ -1,9 +1,10 @@
 // The settings weights, trust and for, in the tab "Team". They are apart from the members' table, which is redrawn while one types.
-import { el, whole } from "./dom.js";
-import { numberField, typedNumber } from "./numberfield.js";
 import { outcome } from "./outcome.js";
 import { change, watchSetup } from "./settings.js";
 import { fold } from "./steps.js";
+import { el } from "./ui/dom.js";
+import { numberField, typedNumber } from "./ui/numberfield.js";
+import { whole } from "./ui/widgets.js";
 
 /**
  * @typedef {import("./members.js").Member} Member

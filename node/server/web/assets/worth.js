@@ -1,8 +1,10 @@
 // The top of the tab "Scores": whether the team beats this node's model, and the one thing to do about it.
 import { sentences } from "./advice.js";
-import { el, fill, prose, sentence } from "./dom.js";
 import { clearOutcome } from "./outcome.js";
 import { change, watchSetup } from "./settings.js";
+import { el, fill } from "./ui/dom.js";
+import { sentence } from "./ui/format.js";
+import { prose } from "./ui/widgets.js";
 
 /**
  * @typedef {import("./advice.js").Advice} Advice

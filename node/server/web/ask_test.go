@@ -1,0 +1,268 @@
+//go:build full
+
+package web_test
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"caucus/ml"
+	"caucus/ml/dataset"
+	"caucus/node"
+	"caucus/node/api"
+)
+
+func ownerOf(n *node.Node) *api.Client {
+	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
+	return api.NewClient(n.URL(), password)
+}
+
+func TestHiddenFeaturesAreUnknown(t *testing.T) {
+	csv := "f0,f1,f2,f3,f4,f5,f6,f7,f8,f9,f10,f11,f12,kind\n"
+	for row := range 90 {
+		for column := range 13 {
+			csv += fmt.Sprintf("%d.5,", row%3*10+row*(column+1)%7)
+		}
+		csv += fmt.Sprintf("kind-%d\n", row%3)
+	}
+	nodes := startNodes(t, tableOf(t, csv), 1)
+	p := open(t, nodes[0].WebUILink())
+	p.ready()
+	p.holds(`document.querySelectorAll("#fields input").length === 8 && !document.querySelector("#truth button")`) // the example is made up
+	p.look("hidden-features")
+	expectKnown := func(button string, want int) {
+		t.Helper()
+		p.click(button)
+		p.idle()
+		rounds, err := ownerOf(nodes[0]).Rounds(t.Context())
+		if err != nil || len(rounds) == 0 || len(rounds[0].Row) != want {
+			t.Fatalf("after %s, want a row with %d values: %+v, %v", button, want, rounds, err)
+		}
+	}
+	for _, button := range []string{"#ask", "#random", "#typical"} {
+		expectKnown(button, 8)
+	}
+	p.click("#all-fields")
+	expectKnown("#ask", 8)
+	expectKnown("#typical", 13)
+	p.clean()
+}
+
+func TestLowConfidenceIsVisibleBesideAWarning(t *testing.T) {
+	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+	n := startNode(t, node.Config{Model: unsure{}}, nil)
+	startNode(t, node.Config{Model: unsure{}}, []*node.Node{n})
+	p := open(t, n.WebUILink())
+	p.see("#node", "Team of 2")
+	// The node's reply gets the notes of two muted members.
+	p.eval(`((real) => { window.fetch = async (path, how) => path !== "/consensus" ? real(path, how) :
+		new Response((await (await real(path, how)).text()).replace('"clear":', '"notes":["bo is muted","cy is muted"],"clear":')); })(fetch)`)
+	p.click("#ask")
+	p.see("#answer .banner", "bo is muted")
+	p.see("#answer .banner", "Low confidence: the probability is only 53")
+	p.see("#more", "cy is muted")
+}
+
+func TestTypedNumbersAreReadOrQueried(t *testing.T) {
+	csv := "rate,amount,ok\n"
+	for i := range 120 {
+		csv += fmt.Sprintf("%d%%,$%d,%t\n", 1+i%20, 200+i*37%3000, i%20 < 10)
+	}
+	c := member(t, tableOf(t, csv), 0)
+	model := &spy{Model: c.Model}
+	c.Model = model
+	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+	p := open(t, startNode(t, c, nil).WebUILink())
+	p.ready()
+	columns := model.Card().Columns
+	expectRead := func(rate, amount float64) {
+		t.Helper()
+		p.predict()
+		model.mu.Lock()
+		defer model.mu.Unlock()
+		isRead := func(row ml.Row) bool {
+			x, _ := columns[0].Read(row[0])
+			y, _ := columns[1].Read(row[1])
+			return x == rate && y == amount
+		}
+		if !slices.ContainsFunc(model.rows, isRead) {
+			t.Errorf("the model has not got %v%% and $%v", rate, amount)
+		}
+	}
+	for _, c := range []struct {
+		rate, amount string
+		wantRate     float64
+		wantAmount   float64
+	}{
+		{"6.07%", "$1251", 6.07, 1251},
+		{"8,53", "1.250,5 €", 8.53, 1250.5},
+		{"0,125", "1,252.25", 0.125, 1252.25},
+		{"1.253", " 1.2541e3", 1.253, 1254.1},
+	} {
+		p.enter("#value-0", c.rate)
+		p.enter("#value-1", c.amount)
+		expectRead(c.wantRate, c.wantAmount)
+	}
+
+	p.enter("#value-1", "$2,507")
+	p.click("#ask")
+	p.wait(texts("#value-1-problem button") + ` === "$2.507,$2507"`)
+	p.look("ambiguous-number")
+	p.expectAccessible("an ambiguous number")
+	p.click("#value-1-problem button")
+	expectRead(1.253, 2507)
+
+	p.enter("#value-0", "big")
+	p.click("#ask")
+	p.see("#value-0-problem", "not a number")
+	p.wait(hasFocus("#value-0"))
+	p.clean()
+}
+
+func TestOneRoundHasTrueMarks(t *testing.T) {
+	n := startNodes(t, dataset.Iris(), 2)[0]
+	p := open(t, n.WebUILink())
+	p.ready()
+	p.predict()
+	before, _ := ownerOf(n).Rounds(t.Context())
+	p.click("#why summary")
+	p.see("#reasons", "Mostly because")
+	if after, err := ownerOf(n).Rounds(t.Context()); err != nil || len(after) != len(before) {
+		t.Errorf("the explanation makes %d rounds of %d: %v", len(after), len(before), err)
+	}
+
+	marked := texts(`#rounds [aria-pressed="true"]`)
+	p.click("#truth button:last-child")
+	p.wait(marked + ` === "virginica"`)
+	p.click("#to-recent")
+	p.do(chromedp.Reload())
+	p.wait(marked + ` === "virginica"`)
+	p.look("recent")
+	p.click("#rounds .picker button")
+	p.wait(marked + ` === "setosa"`)
+	if _, err := ownerOf(n).UndoLabels(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	p.wait(marked + ` === "virginica"`)
+	if _, err := ownerOf(n).ClearLabels(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	p.wait(marked + ` === ""`)
+	p.clean()
+}
+
+// A comparer predicts whether its feature "a" is the larger one.
+type comparer struct{ names []string }
+
+func (m comparer) Card() ml.Card {
+	card := ml.Card{Kind: "test", Target: "larger", Labels: []string{"a", "b"}, Rows: 100}
+	for _, name := range m.names {
+		card.Columns = append(card.Columns, ml.Column{Name: name, Max: 90, Typical: 50})
+	}
+	return card
+}
+
+func (m comparer) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+	predictions := make([]ml.Prediction, len(rows))
+	for i, row := range rows {
+		a, _ := row[slices.Index(m.names, "a")].Number()
+		b, _ := row[slices.Index(m.names, "b")].Number()
+		if b > a {
+			predictions[i].Label = 1
+		}
+	}
+	return predictions, nil
+}
+
+func TestGuestFollowsSwappedColumns(t *testing.T) {
+	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+	first := startNode(t, node.Config{Name: "ana", Model: comparer{[]string{"a", "b"}}}, nil)
+	proxy := newCountingProxy(t, first)
+	proxy.holdsStreams.Store(true)
+	unaware, following := open(t, proxy.URL), open(t, first.URL())
+	for _, p := range []*page{unaware, following} {
+		p.ready()
+		p.enter("#value-0", "80")
+	}
+	first.Close()
+	startNode(t, node.Config{Name: "ana", Model: comparer{[]string{"b", "a"}}, Listen: strings.TrimPrefix(first.URL(), "http://")}, nil)
+
+	following.wait(`document.querySelector('[for="value-1"]').textContent === "a" && document.getElementById("value-1").value === "80"`)
+	for _, p := range []*page{following, unaware} {
+		p.predict()
+		p.see(".asked", "a\u00a080")
+		p.see("#decided", "larger: a")
+	}
+	unaware.holds(`document.querySelector('[for="value-0"]').textContent === "a"`)
+	unaware.eval(`((map, box = map.getBoundingClientRect()) => map.dispatchEvent(new MouseEvent("mousemove", {clientX: box.right, clientY: box.bottom})))(document.getElementById("map-say"))`)
+	unaware.wait(`((tip) => tip.startsWith("larger: " + tip.match(/([ab]) 90/)[1]))(document.querySelector(".tip").textContent)`)
+}
+
+// An optimist never predicts "ill". If it wavers, the probability of that grows with the age.
+type optimist struct{ wavers bool }
+
+func (optimist) Card() ml.Card {
+	columns := []ml.Column{{Name: "age", Max: 100, Typical: 50}, {Name: "pulse", Max: 100, Typical: 50}}
+	return ml.Card{Kind: "test", Target: "state", Labels: []string{"ill", "well"}, Rows: 100, Columns: columns}
+}
+
+func (m optimist) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+	predictions := make([]ml.Prediction, len(rows))
+	for i, row := range rows {
+		ill := 0.1
+		if age, _ := row[0].Number(); m.wavers {
+			ill += age / 300
+		}
+		predictions[i] = ml.Prediction{Label: 1, Probabilities: []float64{ill, 1 - ill}}
+	}
+	return predictions, nil
+}
+
+func TestFlatMapShowsTheProbabilityOrNothing(t *testing.T) {
+	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+	p := open(t, startNode(t, node.Config{Model: optimist{wavers: true}}, nil).URL())
+	p.see("#map-area figcaption", "Probability of well")
+	p.wait(`document.querySelectorAll("#map-say .shade").length === 8`)
+	p.look("probability-map")
+	p = open(t, startNode(t, node.Config{Model: optimist{}}, nil).URL())
+	p.see("#map-area", "The prediction hardly changes with")
+	p.holds(`!document.querySelector(".plot")`)
+	p.look("flat-map")
+	p.clean()
+}
+
+func TestEachTabHasAURL(t *testing.T) {
+	n := startNodes(t, dataset.Iris(), 1)[0]
+	p := open(t, n.WebUILink())
+	expect := func(tab, fragment string) {
+		t.Helper()
+		p.wait(fmt.Sprintf(`document.getElementById("%s-tab").checkVisibility() && location.hash === %q`, tab, fragment))
+	}
+	p.click("#to-file")
+	p.click("#to-setup")
+	p.do(chromedp.Reload())
+	expect("setup", "#/my-node")
+	p.eval("history.back()")
+	expect("file", "#/batch")
+	p.eval("history.back()")
+	expect("ask", "")
+	p.eval("history.forward()")
+	expect("file", "#/batch")
+	p.clean()
+
+	p = open(t, n.URL()+"/#/team") // a guest has no such tab
+	expect("ask", "#/team")
+}
+
+func TestGuestSeesThatTheNodeIsGone(t *testing.T) {
+	n := startNodes(t, dataset.Iris(), 1)[0]
+	p := openWithQuickTimers(t, n, newCountingProxy(t, n))
+	p.ready()
+	n.Close()
+	p.see("#trouble", "no connection")
+}

@@ -1,0 +1,51 @@
+// Numbers, times and sentences, as the page writes them.
+import { store } from "../store/store.js";
+
+const digits = new Intl.NumberFormat("en", { maximumSignificantDigits: 4, useGrouping: false });
+
+/** @type {(x: number) => string} */
+export const number = (x) => (Number.isInteger(x) ? String(x) : digits.format(x));
+
+/** @type {(x: number, decimals?: number) => string} */
+export const percent = (x, decimals = 0) => `${Number((100 * x).toFixed(decimals))}%`;
+
+/** @type {(n: number) => string} */
+export const count = (n) => n.toLocaleString("en");
+
+/** @type {(n: number) => string} */
+export const rowCount = (n) => `${count(n)} ${n === 1 ? "row" : "rows"}`;
+
+/**
+ * rounded writes a number with the digits that an error allows: 182,000 for 182034.27 if that is 18,400 off.
+ * @param {number} x
+ * @param {number} off
+ */
+export function rounded(x, off) {
+  const unit = 10 ** (Math.floor(Math.log10(off || Math.abs(x) / 1000 || 1)) - 1);
+  return Number((Math.round(x / unit) * unit).toPrecision(12)).toLocaleString("en", { maximumFractionDigits: 12 });
+}
+
+/** @type {(text: string) => string} writes the text of a number for people: 182,000 */
+export const grouped = (text) => text.replace(/\d+/, (whole) => whole.replace(/\B(?=(\d{3})+$)/g, ","));
+
+/**
+ * timeOrDay shows the time if it is today, and else the date.
+ * @param {string} text
+ */
+export function timeOrDay(text) {
+  const date = new Date(text);
+  if (date.toDateString() !== new Date().toDateString()) return date.toLocaleDateString("en", { month: "short", day: "numeric" });
+  return date.toLocaleTimeString("en", { hour: "2-digit", minute: "2-digit", hourCycle: "h23" });
+}
+
+/**
+ * sentence makes one of the node's short texts. The name of a member, a column or a file stays as it is at its beginning.
+ * @param {string} text
+ * @param {{name: string}[]} [moreNamed] members that a guest knows only from their votes
+ */
+export function sentence(text, moreNamed = []) {
+  const { card, team, uploads } = store;
+  const named = [[card], card.columns, card.others, team?.members, team?.absent, uploads, moreNamed];
+  const isName = named.some((some) => some?.some(({ name }) => text.startsWith(name) && !/^[\w-]/.test(text.slice(name.length))));
+  return (isName ? text.slice(0, 1) : text.slice(0, 1).toUpperCase()) + text.slice(1) + (/[.!?]$/.test(text) ? "" : ".");
+}
