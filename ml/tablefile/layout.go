@@ -132,7 +132,7 @@ func BeginsText(in *bufio.Reader) bool {
 	return !begins(in, gzipMagic) && !begins(in, zipMagic) && !beginsParquet(in)
 }
 
-const gzipMagic, zipMagic = "\x1f\x8b", "PK"
+const gzipMagic, zipMagic = "\x1f\x8b", "PK\x03\x04"
 
 func begins(in *bufio.Reader, with string) bool {
 	start, _ := in.Peek(len(with))

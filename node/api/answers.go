@@ -56,7 +56,7 @@ const (
 type Question struct {
 	Features  *Features  `json:"features,omitempty" description:"one input row: an object by feature name, or a list in the order of the node's features"`
 	Instances []Features `json:"instances,omitempty" description:"many input rows, instead of features"`
-	Columns   []string   `json:"columns,omitempty" description:"the feature names of instances that are lists; by default the node's features, in its order"`
+	Columns   []string   `json:"columns,omitempty" description:"the feature names of rows that are lists; by default the node's features, in its order"`
 	Originals *Features  `json:"originals,omitempty" description:"the text that each value of features was parsed from, for external models"`
 	Options
 

@@ -37,20 +37,22 @@ func (s *Server) questionRows(c *gin.Context, v *team.View) (q api.Question, ask
 	case q.Features != nil:
 		q.Features.SetOriginals(q.Originals)
 		features = []api.Features{*q.Features}
-	case q.Columns != nil && len(q.Instances) > 0 && q.Instances[0].ByName == nil && !v.Schema.IsImageModel():
-		asked, err = s.namedLists(c, v, q.Columns, q.Instances)
-		asked.Notes = append(asked.Notes, q.Notes...)
-		return q, asked, err
 	case len(q.Instances) == 0 && v.Schema.IsImageModel():
 		return q, asked, errors.New(howToAsk)
 	case len(q.Instances) == 0:
 		return q, asked, errors.New("the request has no feature values: " + example(v.Self.Card.Card))
 	}
-	asked, err = s.Rows(c, v, features)
-	if q.Features == nil {
-		asked.MarkAsList(features)
-		q.Instances = nil // rows by name take far more memory than their table
+	isList := func(f api.Features) bool { return f.ByName == nil }
+	if len(q.Columns) > 0 && slices.ContainsFunc(features, isList) && !v.Schema.IsImageModel() {
+		asked, err = s.namedLists(c, v, q.Columns, features)
+		asked.IsList = q.Features == nil
+	} else {
+		asked, err = s.Rows(c, v, features)
+		if q.Features == nil {
+			asked.MarkAsList(features)
+		}
 	}
+	q.Instances = nil // rows by name take far more memory than their table
 	asked.Notes = append(asked.Notes, q.Notes...)
 	if err == nil && q.Why && !asked.AreImages() && asked.Size(0) > maxPublicWhyBytes && !s.HasPassword(c.Request) {
 		err = fmt.Errorf("without the password, this row is too large to explain: send at most %d KB, or leave out why", maxPublicWhyBytes>>10)
@@ -58,14 +60,17 @@ func (s *Server) questionRows(c *gin.Context, v *team.View) (q api.Question, ask
 	return q, asked, err
 }
 
-// namedLists converts instances whose values are in the order of columns.
+// namedLists converts rows whose values are in the order of columns.
 func (s *Server) namedLists(c *gin.Context, v *team.View, columns []string, instances []api.Features) (input.Rows, error) {
 	rows := make([]ml.Row, len(instances))
 	for i, instance := range instances {
-		if len(instance.List) != len(columns) || len(columns) == 0 {
+		if len(instance.List) != len(columns) {
 			return input.Rows{}, fmt.Errorf("row %d must be a list with one value for each of the %d columns", i+1, len(columns))
 		}
 		rows[i] = instance.List
+	}
+	if len(slices.Compact(slices.Sorted(slices.Values(columns)))) < len(columns) {
+		return input.Rows{}, errors.New("columns has a name twice")
 	}
 	if err := s.admitTable(c, v, len(rows), slices.Values(columns)); err != nil {
 		return input.Rows{}, err

@@ -162,7 +162,7 @@ type comparer struct{ names []string }
 func (m comparer) Card() ml.Card {
 	card := ml.Card{Kind: "test", Target: "larger", Labels: []string{"a", "b"}, Rows: 100}
 	for _, name := range m.names {
-		card.Columns = append(card.Columns, ml.Column{Name: name, Max: 90, Typical: 50})
+		card.Columns = append(card.Columns, ml.Column{Name: name, Max: 90, Typical: 50, Support: ml.MinRows})
 	}
 	return card
 }
@@ -207,7 +207,7 @@ func TestGuestFollowsSwappedColumns(t *testing.T) {
 type optimist struct{ wavers bool }
 
 func (optimist) Card() ml.Card {
-	columns := []ml.Column{{Name: "age", Max: 100, Typical: 50}, {Name: "pulse", Max: 100, Typical: 50}}
+	columns := []ml.Column{{Name: "age", Max: 100, Typical: 50, Support: ml.MinRows}, {Name: "pulse", Max: 100, Typical: 50, Support: ml.MinRows}}
 	return ml.Card{Kind: "test", Target: "state", Labels: []string{"ill", "well"}, Rows: 100, Columns: columns}
 }
 

@@ -81,7 +81,7 @@ func TestFormAndPredictionNameTheImportantFeature(t *testing.T) {
 	p := open(t, startNodes(t, tableOf(t, csv.String()), 1)[0].WebUILink())
 	p.ready()
 	p.wait(`document.getElementById("value-29").checkVisibility()`)
-	p.see(".asked.on-page", "For key")
+	p.see(".asked.on-page", "Example for key")
 	p.clean()
 }
 

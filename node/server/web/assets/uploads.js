@@ -8,7 +8,7 @@ import { fold } from "./steps.js";
 import { remove } from "./store/api.js";
 import { loadSettings } from "./store/connection.js";
 import { byId, el, fill } from "./ui/dom.js";
-import { number } from "./ui/format.js";
+import { fileSize } from "./ui/format.js";
 import { chooser, pathOf, upload } from "./upload.js";
 
 const whatLeaves = "Its rows or images go to the members. Its labels stay on this machine.";
@@ -59,7 +59,7 @@ export function uploadsPart() {
     byId("my-uploads").hidden = !uploads.length;
     fill("uploads", uploads.map(({ name, bytes, in_use: isInUse }) => el("li", null,
       el("span", { class: "whole", title: name }, name),
-      el("span", { class: "figure muted" }, size(bytes)),
+      el("span", { class: "figure muted" }, fileSize(bytes)),
       el("span", { class: "actions" }, isInUse ? el("span", { class: "muted small" }, "In use") : [
         el("button", { class: "chip", "aria-label": `Use ${name}`, onclick: () => isMail(name) ? addMail([name]) : openPreview(name, settings) }, "Use"),
         el("button", { class: "chip", "aria-label": `Delete ${name}`, onclick: () => deleteUpload(name) }, "Delete")]))));
@@ -80,10 +80,4 @@ async function deleteUpload(name) {
   } catch (problem) {
     showProblem("uploads-outcome", problem);
   }
-}
-
-/** @param {number} bytes */
-function size(bytes) {
-  const [unit, name] = bytes < 1e6 ? [1e3, "kB"] : bytes < 1e9 ? [1e6, "MB"] : [1e9, "GB"];
-  return `${number(Number((bytes / unit).toPrecision(2)))}\u00a0${name}`;
 }

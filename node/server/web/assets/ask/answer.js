@@ -97,13 +97,13 @@ function resultView(prediction, answer) {
  * rowView begins the sentence that the prediction ends. Of many features, it names the most important ones.
  * @param {Prediction} prediction
  */
-function rowView({ row: { columns, values } }) {
+function rowView({ row: { columns, values }, isExample }) {
   const known = new Map(columns.flatMap(({ name }, i) => (values[i] === null ? [] : [[name, String(values[i])]])));
   const { main, byImportance } = layout();
   const ordered = main.length < byImportance.length ? byImportance : main;
   const names = [...new Set([...ordered.map(({ name }) => name), ...known.keys()])].filter((name) => known.has(name));
   /** @type {(n: number, where: string) => HTMLElement} */
-  const first = (n, where) => el("p", { class: `asked muted ${where}` }, "For ",
+  const first = (n, where) => el("p", { class: `asked muted ${where}` }, isExample ? "Example for " : "For ",
     names.slice(0, n).map((name, i) => [i > 0 && ", ", `${name}\u00a0`, el("b", null, known.get(name))]),
     names.length > n && ` and ${names.length - n} more`, ":");
   return names.length > 0 && [first(shownValues, "on-page"), first(mostValues, "on-poster")];

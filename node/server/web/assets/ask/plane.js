@@ -67,10 +67,12 @@ const sum = (numbers) => numbers.reduce((total, x) => total + x, 0);
  * @param {Prediction} prediction
  */
 async function tellingFeatures(prediction) {
-  const { columns } = prediction.row, samples = await sample(prediction);
+  const { columns, values } = prediction.row, samples = await sample(prediction);
+  const known = columns.filter((column, i) => canBeAxis(column) && values[i] !== null);
+  const candidates = new Set(known.length >= 2 ? known : columns.filter(canBeAxis)); // a row without a value is not on the map
   // Random rows overrate what real rows do not need. A table that has all classes knows what each feature tells.
   const usable = columns.flatMap((column, i) =>
-    (canBeAxis(column) ? [{ column, effect: effectOf(samples, i) * (knowsSomeClasses() ? 1 : column.tells ?? 1) }] : []));
+    (candidates.has(column) ? [{ column, effect: effectOf(samples, i) * (knowsSomeClasses() ? 1 : column.tells ?? 1) }] : []));
   const [strongest] = usable.toSorted((a, b) => b.effect - a.effect);
   const ranked = usable.map(({ column, effect }) => ({
     name: column.name,

@@ -3,7 +3,7 @@ import { call, messageOf } from "../store/api.js";
 import { predictsImages, redraw, store } from "../store/store.js";
 import { asForm, chooser } from "../upload.js";
 import { el } from "./dom.js";
-import { count, sentence } from "./format.js";
+import { count, fileSize, sentence } from "./format.js";
 import { fieldOf } from "./render.js";
 import { whole } from "./widgets.js";
 
@@ -11,8 +11,6 @@ import { whole } from "./widgets.js";
 
 const mostGuestBytes = 32 << 20; // as in node/addon/batch/upload_routes.go
 const mostBytes = 2 * 2 ** 30;
-
-const size = new Intl.NumberFormat("en", { notation: "compact", style: "unit", unit: "byte", unitDisplay: "narrow" });
 
 export class FileChoice {
   /** @type {Choice | undefined} */
@@ -70,7 +68,7 @@ export class FileChoice {
     const { chosen, id } = this;
     const [file, folder] = chooser(id, [chosen ? "Choose another file" : "Choose a file", "Choose a folder"], (choice) => this.take(choice));
     const formats = !store.isOwner ? "CSV, or another text table" : predictsImages() ? "A folder of images" : "CSV, Excel or Parquet";
-    const about = chosen && (chosen instanceof File ? size.format(chosen.size) : `${count(chosen.files.length)} files`);
+    const about = chosen && (chosen instanceof File ? fileSize(chosen.size) : `${count(chosen.files.length)} files`);
     return [
       el("div", { class: "zone" },
         el("p", { id: `${id}-chosen`, role: "status" },

@@ -15,6 +15,12 @@ export const count = (n) => n.toLocaleString("en");
 /** @type {(n: number) => string} */
 export const rowCount = (n) => `${count(n)} ${n === 1 ? "row" : "rows"}`;
 
+/** @param {number} bytes */
+export function fileSize(bytes) {
+  const [unit, name] = bytes < 1e6 ? [1e3, "kB"] : bytes < 1e9 ? [1e6, "MB"] : [1e9, "GB"];
+  return `${number(Number((bytes / unit).toPrecision(2)))}\u00a0${name}`;
+}
+
 /**
  * rounded writes a number with the digits that an error allows: 182,000 for 182034.27 if that is 18,400 off.
  * @param {number} x
