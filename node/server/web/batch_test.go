@@ -15,6 +15,7 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
+	"caucus"
 	"caucus/ml/dataset"
 	"caucus/node"
 )
@@ -28,9 +29,11 @@ func predictedByCLI(t *testing.T, n *node.Node, path string) string {
 	}
 	cmd := exec.CommandContext(t.Context(), filepath.Join(programs, "caucus"), "consensus", path, "--node", n.URL())
 	cmd.Env = append(os.Environ(), "CAUCUS_STATE_DIR="+t.TempDir())
+	var notes strings.Builder
+	cmd.Stderr = &notes
 	out, err := cmd.Output()
 	if err != nil {
-		t.Fatal(err)
+		t.Fatal(err, &notes)
 	}
 	return string(out)
 }
@@ -41,7 +44,7 @@ func TestGuestGetsTheOutputOfTheCLI(t *testing.T) {
 		fmt.Fprintf(&rows, "%.1f,3,%.1f,%.1f\n", 4.5+float64(i%31)/10, 1+float64(i%60)/10, 0.1+float64(i%25)/10)
 	}
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
-	n := startNode(t, node.Config{Name: "ana", Model: trained(t, dataset.Iris(), "tree")}, nil)
+	n := startNode(t, node.Config{Name: "ana", Version: caucus.Version, Model: trained(t, dataset.Iris(), "tree")}, nil)
 	startNode(t, node.Config{Name: "bo", Model: trained(t, dataset.Iris(), "linear")}, []*node.Node{n})
 	p := open(t, n.URL())
 	p.see("#node", "Team of 2")

@@ -41,7 +41,7 @@ func TestPrivacyReportAndUndoingLabels(t *testing.T) {
 	p.see("#words-value-2", "Quill")
 	p.wait(`document.getElementById("value-0").value === "78"`) // the form must not reveal the median patient's weight
 	p.wait(`[...document.querySelectorAll("#map-x option")].some((option) => option.textContent === "doctor")`)
-	p.pick("#map-x", "doctor")
+	p.pick("#map-y", "doctor")
 	p.see("#map-area", "Adams")
 	p.holds(`!document.getElementById("map-area").textContent.includes("Quill")`)
 	p.click("#to-privacy")

@@ -228,6 +228,6 @@ func TestPrivacyTogglesReflectCurrentSettings(t *testing.T) {
 	p.openTab("#to-privacy")
 	p.see("#tunnel-closed", "The tunnel is not open")
 
-	p.eval(`void import("./api.js").then(({ patch }) => patch("/settings", { "members-only": true }))`) // simulate a change from another window
+	p.eval(`void import("./store/api.js").then(({ patch }) => patch("/settings", { "members-only": true }))`) // simulate a change from another window
 	p.wait(`document.querySelector("#switch-members-only input").checked`)
 }

@@ -6,9 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 )
 
@@ -48,7 +46,7 @@ func TestALessonOfTriesWithTheKeyboardAlone(t *testing.T) {
 	ana.press(`#columns [value="Age"]`, " ")
 	ana.arrowTo("#kind", "boost")
 	ana.see("#params", "Shrinkage of each tree")
-	ana.pressAndReload("#train")
+	ana.press("#train", kb.Enter)
 	ana.see("#model-place", "Rank 2 of 2")
 	ana.press("#param-max_iter", "3"+kb.Enter)
 	ana.see("#try-3", "max_iter=3 · only Sex, Age")
@@ -58,7 +56,7 @@ func TestALessonOfTriesWithTheKeyboardAlone(t *testing.T) {
 	nextDay(t, ana)
 	ana.openTab("#to-setup")
 	ana.see("#columns-count", "2 of 6")
-	ana.pressAndReload("#back-1")
+	ana.press("#back-1", kb.Enter)
 	ana.wait(hasFocus("#tries-outcome"))
 	ana.see("#model-place", "Rank 1 of 2")
 	ana.see("#columns-count", "6 of 6")
@@ -78,17 +76,4 @@ func (p *person) learnPassengers(label string) {
 	p.press("#learn", kb.Enter)
 	p.seeTask("predicts " + label)
 	p.wait(hasFocus("#data-outcome"))
-}
-
-// pressAndReload presses a button that changes the model's columns, and waits until the page is loaded again.
-func (p *person) pressAndReload(button string) {
-	p.t.Helper()
-	p.eval("window.isOld = true")
-	p.press(button, kb.Enter)
-	for end := time.Now().Add(patience); time.Now().Before(end); { // each try fails while the page loads
-		if _, err := chromedp.Run(p.ctx, chromedp.Poll[any]("!window.isOld && "+hasFocus(".outcome"), chromedp.WithPollingTimeout(patience))); err == nil {
-			return
-		}
-	}
-	p.t.Fatalf("the page is not loaded again; it says: %s", p.eval("document.body.innerText"))
 }

@@ -32,7 +32,7 @@ function chooser(id, text, capture) {
   };
   return [
     el("input", { id, type: "file", accept: "image/*", capture, hidden: true, onchange }),
-    el("button", { type: "button", class: `${id} ${input.image ? "" : "primary"}`, onclick: () => byId(id).click() }, text),
+    el("button", { type: "button", class: `from-${id} ${input.image ? "" : "primary"}`, onclick: () => byId(id).click() }, text),
   ];
 }
 

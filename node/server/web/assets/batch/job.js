@@ -1,4 +1,5 @@
 // The prediction of one file. The node reads it, and streams the lines of the output back.
+import { learnAdvice } from "../advice.js";
 import { messageOf, stream } from "../store/api.js";
 import { press } from "../store/press.js";
 import { redraw } from "../store/store.js";
@@ -50,7 +51,7 @@ export class Job {
         else this.add(data, full, plain);
         redraw();
       }
-      this.problem = this.result ? this.result.problem?.error ?? "" : "the node has stopped";
+      this.problem = this.result ? learnAdvice(this.result.problem)?.error ?? "" : "the node has stopped";
     } catch (problem) {
       if (!this.result) this.problem = messageOf(problem);
     }
