@@ -27,7 +27,10 @@ func newUpload(path, sheet string, in *openedFile, card api.Card) *upload {
 	u := &upload{job: job{File: File{Data: path}, input: in, card: card, client: &api.Client{}}}
 	u.Layout.Sheet = sheet
 	u.Layout.Streamed = true
-	u.Progress = func(string) func(float64) { return func(part float64) { u.done = part } }
+	u.Progress = func(string) func(float64) {
+		u.done = 0 // each pass over the file begins anew
+		return func(part float64) { u.done = part }
+	}
 	u.options.Patient = true
 	u.spelling = card.OwnNames
 	u.summary = newSummary(&u.File, card)

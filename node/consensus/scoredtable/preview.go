@@ -13,9 +13,9 @@ import (
 )
 
 // addToPreview counts a row, and keeps it if it is among the first or the least confident ones.
-func (w *answerWriter) addToPreview(r *consensus.Round, row int, t consensus.Result, raw ml.Row) {
+func (w *answerWriter) addToPreview(r *consensus.Round, row int, t consensus.Result, raw ml.Row, why string) {
 	p := w.Preview
-	shown := api.PreviewRow{Row: p.Rows, Sure: t.Confidence(), Why: wording.Doubt(r, t)}
+	shown := api.PreviewRow{Row: p.Rows, Sure: t.Confidence(), Why: why}
 	p.Rows++
 	for column, i := range w.voters {
 		if i < 0 || !r.Voters[i].Voted(row) {
@@ -52,8 +52,8 @@ func confidenceHeader(isNumber bool) []string {
 }
 
 // confidenceCells returns what a preview shows of a row: its probability or interval, and any reason to check it.
-func (w *answerWriter) confidenceCells(r *consensus.Round, t consensus.Result) []string {
-	check := table.EscapeFormula(wording.Doubt(r, t))
+func (w *answerWriter) confidenceCells(r *consensus.Round, t consensus.Result, why string) []string {
+	check := table.EscapeFormula(why)
 	switch {
 	case t.Counted == 0:
 		return append(make([]string, len(w.Confidence[0])-1), check)

@@ -185,18 +185,18 @@ func (w *answerWriter) write(r *consensus.Round, row int, t consensus.Result, ra
 	}
 	w.line = cells
 	w.Write(cells)
-	if w.Preview != nil {
-		w.addToPreview(r, row, t, raw)
-	}
-	if w.Confidence != nil {
-		w.Confidence = append(w.Confidence, w.confidenceCells(r, t))
-	}
+	why := ""
 	if !t.IsClear() {
-		why := ""
-		if !w.isBrief {
+		if !w.isBrief || w.Preview != nil {
 			why = wording.Doubt(r, t)
 		}
 		w.Doubts = append(w.Doubts, api.Doubt{Row: w.written, Sure: t.Confidence(), Why: why})
+	}
+	if w.Preview != nil {
+		w.addToPreview(r, row, t, raw, why)
+	}
+	if w.Confidence != nil {
+		w.Confidence = append(w.Confidence, w.confidenceCells(r, t, why))
 	}
 	w.written++
 	if t.DiffersForAnyone() {

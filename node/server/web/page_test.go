@@ -229,9 +229,10 @@ func (p *page) savedBy(step func(), name string) string {
 	p.t.Helper()
 	dir := p.t.TempDir()
 	done := make(chan struct{})
+	finish := sync.OnceFunc(func() { close(done) }) // the listener also sees later downloads
 	if err := chromedp.Listen(p.ctx, func(event any) {
 		if e, ok := event.(*browser.EventDownloadProgress); ok && e.State == browser.DownloadProgressStateCompleted {
-			close(done)
+			finish()
 		}
 	}); err != nil {
 		p.t.Fatal(err)
