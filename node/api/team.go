@@ -158,7 +158,7 @@ type Card struct {
 
 	Voters     int    `json:"voters" description:"number of members that can vote now, this node included"`
 	Recipients string `json:"recipients,omitempty" description:"who gets an input row from this node, as a sentence; absent if nobody does"`
-	Revision   string `json:"revision" description:"changes with the voters, their models and their weights, and at a restart"`
+	Revision   string `json:"revision" description:"changes with the voters, their models and their weights"`
 
 	OwnNames ml.Spelling `json:"own_names,omitzero" description:"for Iris, the names in this node's table that differ from target and classes"`
 

@@ -18,10 +18,13 @@ type PredictedFile struct {
 	ToCheck  int      `json:"to_check" description:"number of low-confidence rows"`
 	Differ   int      `json:"differ,omitempty" description:"number of rows whose prediction would differ without self weight"`
 	Silent   []string `json:"silent,omitempty" description:"who did not vote on how many rows, as sentences"`
-	Revision string   `json:"revision,omitempty" description:"the revision of GET /card that has predicted the first rows"`
+	Revision string   `json:"revision,omitempty" description:"the revision of GET /card that has predicted the rows, or mixed"`
 	Problem  *Problem `json:"problem,omitempty" description:"why the other rows are not predicted"`
 	Noted
 }
+
+// MixedRevision says that the team has changed in the middle of a file.
+const MixedRevision = "mixed"
 
 // Sheets is the reply of POST /sheets/{name}.
 type Sheets struct {

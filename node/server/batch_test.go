@@ -238,8 +238,8 @@ func TestMemberThatJoinsDuringAnUploadGetsNoRow(t *testing.T) {
 		go func() { ended <- postText(t, ana, ages(15_000)) }()
 		time.Sleep(time.Second)
 		_, bos := startCounting(t, "bo", ana)
-		if u := <-ended; u.result.Rows != 15_000 || bos.Load() > 0 {
-			t.Errorf("of %d rows, bo has got %d: %q", u.result.Rows, bos.Load(), u.problem)
+		if u := <-ended; u.result.Rows != 15_000 || bos.Load() > 0 || u.result.Revision != api.MixedRevision {
+			t.Errorf("of %d rows of the revision %s, bo has got %d: %q", u.result.Rows, u.result.Revision, bos.Load(), u.problem)
 		}
 		if u := postText(t, ana, ages(1000)); bos.Load() != 1000 {
 			t.Errorf("of the next file, bo has got %d rows: %q", bos.Load(), u.problem)

@@ -2,10 +2,11 @@ package server
 
 import (
 	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
-	"hash/maphash"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/gin-gonic/gin"
@@ -86,18 +87,24 @@ func (s *Server) cardOf(c *gin.Context, v *team.View, redact bool) api.Card {
 	return reply
 }
 
-// revision hashes what a prediction depends on, apart from its row and options. The seed is secret, so a guest cannot
+// revision hashes what a prediction depends on, apart from its row and options. The key is secret, so a guest cannot
 // test guesses about the models.
 func (s *Server) revision(v *team.View) string {
-	var h maphash.Hash
-	h.SetSeed(s.revisionSeed)
-	fmt.Fprintf(&h, "%.2f", v.OwnValidation.SelfWeight)
+	h := hmac.New(sha256.New, []byte(s.Team.Folder.Key().HashKey()))
+	fmt.Fprint(h, "revision")
+	if len(v.Voters) > 1 {
+		fmt.Fprintf(h, " %q %.2f %v", v.For, v.OwnValidation.SelfWeight, v.Fixed)
+	}
 	for _, m := range v.Voters {
-		if m.CanVote() {
-			fmt.Fprintf(&h, " %s %s %.2f %t %t", m.ID, scoredtable.ModelHash(m), m.Learned, m.Online, m.IsDown())
+		if !m.CanVote() {
+			continue
+		}
+		fmt.Fprintf(h, " %s %s %.2f %t %t", m.ID, scoredtable.ModelHash(m), m.Learned, m.Online, m.IsDown())
+		if !m.IsBuiltIn() { // another model may return with an equal card
+			fmt.Fprint(h, m.Since.UnixNano())
 		}
 	}
-	return strconv.FormatUint(h.Sum64(), 36)
+	return hex.EncodeToString(h.Sum(nil)[:8])
 }
 
 // othersColumns returns the columns that teammates' models use and this node's model does not. Columns that are constant in

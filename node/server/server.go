@@ -9,7 +9,6 @@ package server
 import (
 	"context"
 	"fmt"
-	"hash/maphash"
 	"net/http"
 	"strings"
 	"sync/atomic"
@@ -58,7 +57,6 @@ type Server struct {
 	routes       []*Route
 	uploadRoutes []*Route // those of routes that take a larger body
 	metrics      *metrics
-	revisionSeed maphash.Seed
 	guestStreams atomic.Int32        // number of open event streams of clients without the password
 	guestBytes   *semaphore.Weighted // bounds the requests in progress of clients without the password
 	tableBytes   *semaphore.Weighted // bounds the tables that those requests expand to
@@ -82,7 +80,6 @@ type Hooks struct {
 // Handler returns the handler for all of the node's routes and its web UI. Call it once, after the add-ons have started.
 func (s *Server) Handler() http.Handler {
 	s.metrics = newMetrics(s)
-	s.revisionSeed = maphash.MakeSeed()
 	s.guestBytes = semaphore.NewWeighted(maxBytesInProgress)
 	s.tableBytes = semaphore.NewWeighted(maxPublicTableBytes)
 	s.imageBytes = semaphore.NewWeighted(maxBytesInProgress)

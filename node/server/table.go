@@ -75,7 +75,7 @@ func (s *Server) predictTable(c *gin.Context, table api.Table) (*api.ScoredTable
 		_, err := s.finishRound(c, r, table.Quorum)
 		return err
 	})
-	if err == nil {
+	if err == nil && table.InProcess {
 		scored.Revision = s.revision(v)
 	}
 	return scored, err

@@ -65,6 +65,9 @@ func (u *upload) sendReply(r reply) error {
 		text, confidence = u.bom+r.Header+r.Rows, r.Confidence
 		u.result.Revision = r.Revision
 	}
+	if r.Revision != u.result.Revision {
+		u.result.Revision = api.MixedRevision
+	}
 	u.rememberModels(r.Ensemble)
 	u.addToPreview(r.Preview)
 	u.summary.addReply(r.ScoredTable, rows)

@@ -94,7 +94,7 @@ func (s routes) labelsNow() api.Labels {
 
 // whatLeaves tells the user which parts of labelled rows other members get.
 func (s routes) whatLeaves(l api.Labels) string {
-	const features = "Members get the features that their models use"
+	const features = "Present and later members get the features that their models use"
 	switch {
 	case s.Team.CurrentView().Schema.IsImageModel():
 		return "These images are sent to members, to score their models. Notebooks and apps get the pixels, even if they join later."

@@ -120,9 +120,9 @@ func TestTheDemoIsShortAndAccessible(t *testing.T) {
 	startNode(t, contestant(t, "cy", 11), []*node.Node{n})
 	p := openInFront(t, n.WebUILink())
 	p.see("#node", "Team of 3 predicts species")
+	p.ready()
 	p.press("#ask", kb.Enter)
 	p.see("#rounds", "versicolor")
-	p.ready()
 	p.expectShortTabs("demo", allTabs...)
 
 	p.predictFile("sepal_length,sepal_width,petal_length,petal_width\n,,1.4,0.2\n,,4.9,1.65\n")

@@ -107,6 +107,7 @@ func TestTypedNumbersAreReadOrQueried(t *testing.T) {
 		p.enter("#value-0", c.rate)
 		p.enter("#value-1", c.amount)
 		expectRead(c.wantRate, c.wantAmount)
+		p.wait(`document.querySelector("#map-say .marker")`)
 	}
 
 	p.enter("#value-1", "$2,507")
@@ -125,7 +126,7 @@ func TestTypedNumbersAreReadOrQueried(t *testing.T) {
 }
 
 func TestOneRoundHasTrueMarks(t *testing.T) {
-	n := startNodes(t, dataset.Iris(), 2)[0]
+	n := startNodes(t, dataset.Iris(), 1)[0]
 	p := open(t, n.WebUILink())
 	p.ready()
 	p.predict()

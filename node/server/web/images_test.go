@@ -60,7 +60,7 @@ func saveNetwork(t *testing.T) {
 	for i, value := range []string{"6.1", "2.7", "5.0", "1.6"} {
 		p.enter(fmt.Sprint("#value-", i), value)
 	}
-	p.ready()
+	p.predict()
 	p.do(chromedp.EmulateViewport(940, 800, chromedp.EmulateScale(1.5)))
 	p.watchTeam()
 	p.wait(`document.querySelectorAll(".peer-weight").length === 5`)
@@ -87,7 +87,7 @@ func TestImages(t *testing.T) {
 	t.Run("demo", func(t *testing.T) {
 		p := open(t, flowers(t, "laptop-1", "laptop-2", "laptop-3")[2].WebUILink())
 		p.see("#node", "Team of 3")
-		p.click("#ask")
+		p.predict()
 		p.ready()
 		p.wait(`document.getElementById("map-who")`)
 		p.saveImage("page")

@@ -52,7 +52,7 @@ func TestRegressionWorkflowInWebUI(t *testing.T) {
 	})`)
 	p.eval(`document.getElementById("code").open = true`)
 	p.see("#snippet p code", "prediction")
-	p.click("#why summary")
+	p.explain()
 	p.see("#reasons", "Mostly because area is 100")
 	p.wait(`document.querySelector("#reasons tbody tr:nth-child(2) rect.lowers").width.baseVal.valueAsString === "50%"`)
 	p.look("explanation")

@@ -175,6 +175,16 @@ func (p *page) predict() {
 	}
 }
 
+// explain opens "Why this prediction?". It presses Predict if the weights have changed meanwhile.
+func (p *page) explain() {
+	p.t.Helper()
+	p.click("#why summary")
+	p.wait(`document.querySelector("#reasons table") || document.getElementById("outdated")`)
+	if p.eval(`Boolean(document.getElementById("outdated"))`) == "true" {
+		p.predict()
+	}
+}
+
 // drop lets a file fall on the page, in the top left corner.
 func (p *page) drop(text string) { p.t.Helper(); p.dropPath(p.file(text)) }
 

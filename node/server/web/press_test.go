@@ -91,7 +91,7 @@ func TestPrivateRowStaysAfterUnticking(t *testing.T) {
 	p.idle()
 	p.click("#to-team")
 	p.click("#network-predict")
-	p.see("#network-said", "predicts")
+	p.see("#network-said", "predict")
 	bo.expectNone(t, planted, "unticking")
 
 	p.click("#to-ask")
@@ -109,8 +109,12 @@ func TestTypedRowDoesNotReachALaterMember(t *testing.T) {
 	p.predict()
 	cy := addSpy(t, "cy", dataset.Iris(), nodes)
 	p.see("#recipients", "cy")
-	p.see("#outdated", "have changed")
+	p.see("#outdated", "changed")
 	p.click("#why summary")
+	p.click("#to-team")
+	p.click("#network-predict")
+	p.see("#network-said", "predict")
+	p.click("#to-ask")
 	p.click("#random")
 	p.idle()
 	cy.expectNone(t, planted, "its join")
@@ -169,10 +173,41 @@ func TestResultsOfFilesAreOutdatedByAnotherModel(t *testing.T) {
 	ana.evaluateFile(table)
 	ana.see("#tested", "2 rows")
 	ana.holds(`!document.querySelector("#file-outdated, #test-outdated")`)
+	ana.click("#to-privacy")
+	ana.click("#switch-members-only input") // this restarts the node with the same model
+	ana.see("#switch-members-only-outcome", "switched on")
 	ana.click("#to-setup")
+	ana.wait(`!document.querySelector("#file-outdated, #test-outdated")`)
 	ana.pick("#kind", "tree")
 	ana.click("#train")
-	ana.see("#test-outdated", "the models or their weights have changed")
-	ana.see("#file-outdated", "the models or their weights have changed")
+	ana.see("#test-outdated", "the models or weights have changed")
+	ana.see("#file-outdated", "the models or weights have changed")
 	ana.see("#tested", "2 rows")
+}
+
+func TestLoneNodeSaysThatLaterMembersGetALabelledRow(t *testing.T) {
+	p := open(t, startNodes(t, dataset.Iris(), 1)[0].WebUILink())
+	p.predict()
+	p.see("#truth", "Present and later members get the features")
+	p.see("#recent-tab", "Present and later members get the features")
+}
+
+func TestOpenPagesFollowChangesFromAnotherWindow(t *testing.T) {
+	ana := newPerson(t)
+	guest := openInFront(t, "http://localhost:"+ana.port)
+	change := func(settings string) {
+		t.Helper()
+		ana.eval(`void import("./store/api.js").then(({ patch }) => patch("/settings", ` + settings + `))`) // as another window would
+	}
+	ana.dropOn("#welcome", write(t, t.TempDir()+"/ship.csv", passengers()))
+	ana.wait(hasFocus("#preview-title"))
+	change(`{data: "ship.csv", label: "Survived", drop: ["Name"]}`)
+	ana.wait(`document.getElementById("preview").hidden`)
+	guest.see("#fields", "Age")
+	guest.see("#decided", "Survived")
+
+	change(`{"members-only": true}`)
+	guest.see("#login[open]", "serves nobody")
+	change(`{"members-only": false}`)
+	guest.wait(`!document.getElementById("login").open && document.getElementById("ask").checkVisibility()`)
 }

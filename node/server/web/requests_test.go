@@ -167,7 +167,6 @@ func TestMapAndScoreboardOfStudentLoadOnlyOnRequest(t *testing.T) {
 	p.see("#scoreboard", "teacher")
 	p.click("#to-ask")
 	p.holds(`!document.getElementById("map-say")`)
-	p.predict()
 	p.typeInto("#map-draw", "\r")
 	p.ready()
 	p.look("the map is drawn")

@@ -110,7 +110,7 @@ func TestMemberWithSimilarRowsHasMostWeight(t *testing.T) {
 	// The map has the values of all.
 	p.wait(`[...document.querySelectorAll("#map-area .tick")].some((tick) => tick.textContent === "100")`)
 
-	p.click("#why summary")
+	p.explain()
 	p.see("#reasons", "Mostly because length is 15")
 	p.see("#reasons tbody tr:nth-child(2)", "length 15")
 	p.clean()

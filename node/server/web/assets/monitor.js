@@ -139,6 +139,6 @@ async function predict() {
     const { summary } = await call("/consensus?wait=all", repeatedQuestion()); // also for votes that are not needed
     fill("network-said", sentence(summary));
   } catch (problem) {
-    fill("network-problem", sentence(/** @type {Error} */ (problem).message), " The row is the last one that was predicted under Ask.");
+    fill("network-problem", sentence(/** @type {Error} */ (problem).message), " The row is the last one of Ask, or its example.");
   }
 }

@@ -54,6 +54,19 @@ export const watchSetup = (callback) => watchParts(["setup", "uploads", "ownCard
 export const watchCard = (callback) => watchSetup(() => store.ownCard && callback(store.ownCard));
 
 /**
+ * watchOthersChanges calls back when another window or a terminal has changed the node's table, target or columns.
+ * @param {() => void} callback
+ */
+export function watchOthersChanges(callback) {
+  let last = "";
+  watchSetup(({ settings: { data, label, drop } }) => {
+    const now = JSON.stringify([data, label, drop]);
+    if (last && now !== last && !running) callback();
+    last = now;
+  });
+}
+
+/**
  * followChange shows the progress of a change that began before this page was loaded.
  * @param {string} outcome
  */

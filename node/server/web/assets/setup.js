@@ -6,8 +6,9 @@ import { bringMail } from "./mail.js";
 import { modelPart, offerAboveBoard } from "./model.js";
 import { askAboveBoard } from "./name.js";
 import { offerNewTables } from "./newtable.js";
+import { clearOutcome } from "./outcome.js";
 import { previewPart } from "./preview.js";
-import { followChange, watchSetup } from "./settings.js";
+import { followChange, watchOthersChanges, watchSetup } from "./settings.js";
 import { isMail } from "./shell/drops.js";
 import { openTab, showTab, whenShown } from "./shell/tabs.js";
 import { loadSettings } from "./store/connection.js";
@@ -110,5 +111,9 @@ function build({ fixed, values }) {
   offerTeamTask(offerData);
   followKeepersName();
   followDrags();
+  watchOthersChanges(() => { // the old preview would undo that change
+    byId("preview").hidden = true;
+    clearOutcome("data-outcome");
+  });
   followChange("data-outcome").catch(console.error);
 }

@@ -46,6 +46,19 @@ export const hasSteps = (column) => steps(column).length > 1;
 export const canBeAxis = (column) => !column.date && (hasSteps(column) || (column.max ?? 0) > (column.min ?? 0));
 
 /**
+ * bare returns a value such as $1250 or 6% as a number on the scale of its column, and any other as it is.
+ * @param {Column} column
+ * @param {Value} value
+ */
+function bare(column, value) {
+  if (typeof value !== "string" || column.values) return value;
+  const x = Number(value.replace(/[\p{Sc}%\s]/gu, ""));
+  const isFraction = value.includes("%") && !column.form?.percent && (column.max ?? 0) <= 1;
+  if (Number.isNaN(x)) return value;
+  return isFraction ? x / 100 : x;
+}
+
+/**
  * @param {Column} column
  * @param {Value} given the predicted row's value. A range grows to include it
  * @returns {Axis}
@@ -56,17 +69,20 @@ export function makeAxis(column, given) {
     return {
       column,
       at: (place) => all[Math.min(Math.floor(place * n), n - 1)],
-      place: (value) => (all.includes(value) ? (all.indexOf(value) + 0.5) / n : null),
+      place: (value) => (all.includes(bare(column, value)) ? (all.indexOf(bare(column, value)) + 0.5) / n : null),
       ticks: all.map((value, i) => ({ text: String(value), place: (i + 0.5) / n })),
     };
   }
-  const ends = [column.min ?? 0, column.max ?? 0, ...typeof given === "number" ? [given] : []];
+  const ends = [column.min ?? 0, column.max ?? 0, bare(column, given)].flatMap((x) => (typeof x === "number" ? x : []));
   const low = Math.min(...ends), high = Math.max(...ends);
   const placeOf = (/** @type {number} */ x) => (x - low) / (high - low);
   return {
     column,
     at: (place) => Math.min(Math.max(tidy(column, low + (high - low) * place), low), high),
-    place: (value) => (typeof value === "number" && value >= low && value <= high ? placeOf(value) : null),
+    place: (value) => {
+      const x = bare(column, value);
+      return typeof x === "number" && x >= low && x <= high ? placeOf(x) : null;
+    },
     ticks: roundTicks(low, high).map((x) => ({ text: short(x), place: placeOf(x) })),
   };
 }

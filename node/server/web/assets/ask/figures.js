@@ -1,6 +1,7 @@
 // What the map shows of a reply: the ensemble's prediction, who has most weight, and each member's vote.
 import { store } from "../store/store.js";
 import { colour, inFull, memberColour } from "../ui/classes.js";
+import { groupBy } from "../ui/dom.js";
 import { percent, rounded } from "../ui/format.js";
 import { agreed } from "./grid.js";
 import { namesOf, trace } from "./plot.js";
@@ -33,6 +34,7 @@ import { namesOf, trace } from "./plot.js";
 
 const shades = 8; // in style.css
 const leastSpread = 0.05; // of the probabilities on a map that shows them
+const nearlyAll = 0.95; // of a map
 const mostMembers = 12; // with a map of their own
 
 /**
@@ -134,7 +136,7 @@ function leadersOf({ results, votes }, voters) {
   const evenness = (/** @type {number} */ i) => 1.3 / voters.length - Math.max(...weights[i]); // above 0: hardly more than the others
   const leaders = heaviest.map((k, i) => (evenness(i) > 0 ? -1 : k)), names = namesOf(leaders, team);
   const title = "Who has most weight";
-  const varies = names.length > 0 && new Set(leaders).size > 1;
+  const varies = names.length > 0 && [...groupBy(leaders, (k) => k).values()].every(({ length }) => length < nearlyAll * leaders.length);
   /** @type {Layer} */
   const layer = { points: heaviest, score: (i, k) => weights[i][k] };
   return {

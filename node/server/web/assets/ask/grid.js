@@ -46,6 +46,9 @@ export function gridOf(prediction, plane, most) {
   return { plane, n, axes, rows: Array.from({ length: n * n }, (_, i) => at((i % n) / (n - 1), 1 - Math.floor(i / n) / (n - 1))) };
 }
 
+/** @type {(prediction: Prediction) => boolean} whether its row may be sent again without a press. An example has nothing of hers. */
+export const isCovered = ({ isExample, press }) => isExample || !changeSince(press);
+
 /** Uncovered ends a map whose press no longer holds. */
 export class Uncovered extends Error {}
 
@@ -56,8 +59,9 @@ export class Uncovered extends Error {}
  * @param {Record<string, unknown>} options
  * @returns {Promise<import("../store/types.js").Batch>}
  */
-export async function askRows({ press, row }, instances, options) {
-  if (changeSince(press)) throw new Uncovered();
+export async function askRows(prediction, instances, options) {
+  const { press, row } = prediction;
+  if (!isCovered(prediction)) throw new Uncovered();
   return call("/consensus", { columns: row.columns.map(({ name }) => name), instances, show: true, ...press.options, ...options });
 }
 

@@ -1,5 +1,5 @@
 // The map's part of the tab "Ask": its controls, and its figures.
-import { changeSince, wasMorePrivate } from "../store/press.js";
+import { wasMorePrivate } from "../store/press.js";
 import { redraw, store } from "../store/store.js";
 import { member } from "../ui/classes.js";
 import { el } from "../ui/dom.js";
@@ -8,6 +8,7 @@ import { fieldOf } from "../ui/render.js";
 import { swatch } from "../ui/widgets.js";
 import { canBeAxis } from "./axis.js";
 import { layout } from "./columns.js";
+import { isCovered } from "./grid.js";
 import { shownColumns, type } from "./input.js";
 import { fitting, loadMap, map, whyOnRequest } from "./mapdata.js";
 import { planeFromCard } from "./plane.js";
@@ -21,20 +22,20 @@ export function mapView() {
   if (usable.length < 2) return el("section", { id: "map", hidden: true });
   const shown = shownPrediction(), drawn = shown?.answer && map.drawn?.prediction.task === task ? map.drawn : undefined;
   const plane = fitting(map.chosen, columns) ?? fitting(drawn?.grid.plane, columns) ?? planeFromCard(columns);
-  const isCovered = Boolean(shown?.answer && !changeSince(shown.press)); // else only a press may send the row
+  const canLoad = Boolean(shown?.answer && isCovered(shown));
   const isOutdated = drawn && !map.isLoading && !asked.pending && (drawn.prediction !== shown || outdatedBy(drawn.prediction));
   const reason = whyOnRequest(), { leaders, each } = drawn?.figures ?? {};
   return el("section", { id: "map", class: isOutdated && "is-outdated" },
-    el("div", { class: "title" }, el("h2", null, "Map"), [0, 1].map((k) => axisChoice(k, plane, usable, isCovered))),
+    el("div", { class: "title" }, el("h2", null, "Map"), [0, 1].map((k) => axisChoice(k, plane, usable, canLoad))),
     el("p", { id: "map-offer", class: "muted small", hidden: !reason },
-      el("button", { id: "map-draw", class: "chip", disabled: !isCovered, onclick: () => shown && loadMap(shown) }, "Draw the map"), " ", el("span", null, reason)),
+      el("button", { id: "map-draw", class: "chip", disabled: !canLoad, onclick: () => shown && loadMap(shown) }, "Draw the map"), " ", el("span", null, reason)),
     el("div", { class: "map-room" },
       el("div", { id: "map-area", class: "maps", "aria-busy": String(map.isLoading) }, drawn && figuresView(drawn)),
       el("p", { id: "map-busy" }, "Drawing the map\u2026")),
     el("p", { id: "map-said", class: "visually-hidden", role: "status" }, drawn && spokenPoint((point) => describe(drawn, point))),
     el("p", { id: "map-line", class: "muted small", role: "status" }, map.problem ? `There is no map: ${map.problem}` : drawn && gapsIn(drawn)),
     el("div", { class: "inline muted small" },
-      restChoice(plane, isCovered),
+      restChoice(plane, canLoad),
       el("span", null, drawn && canClick(drawn) && (leaders || drawn.figures.joint) && "Click to predict.")),
     drawn && leaders && each && el("details", { id: "each" }, el("summary", null, "The map of each member"), el("div", { id: "each-area" }, eachView(drawn))));
 }

@@ -4,6 +4,7 @@ import { changeSince, press } from "../store/press.js";
 import { predictsImages, redraw, store } from "../store/store.js";
 import { byId } from "../ui/dom.js";
 import { layout } from "./columns.js";
+import { isCovered } from "./grid.js";
 import { exampleRow, featuresOf, input, typedRow } from "./input.js";
 import { loadMapIfCheap } from "./mapdata.js";
 import { asJPEG } from "./photo.js";
@@ -124,16 +125,16 @@ function questionOf({ press: { options }, row, image }, more) {
   return form;
 }
 
-/** repeatedQuestion returns the body of the last press's request, or else that of the example. */
+/** repeatedQuestion returns the body of the last press's request while that press holds, or else that of the example. */
 export function repeatedQuestion() {
   const shown = shownPrediction();
-  return shown && !shown.isExample ? questionOf(shown, {}) : { features: featuresOf(exampleRow()) };
+  return shown && !shown.isExample && !changeSince(shown.press) ? questionOf(shown, {}) : { features: featuresOf(exampleRow()) };
 }
 
 /** explain asks why the shown prediction came about, if that is wanted and its press still holds. It adds no round. */
 export async function explain() {
   const shown = shownPrediction();
-  if (!asked.wantsExplanation || !shown?.answer?.label || shown.explanation || changeSince(shown.press)) return;
+  if (!asked.wantsExplanation || !shown?.answer?.label || shown.explanation || !isCovered(shown)) return;
   shown.explanation = {};
   redraw();
   shown.explanation = await call("/consensus", questionOf(shown, { show: true, why: true, unlisted: true }))

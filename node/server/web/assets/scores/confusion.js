@@ -36,5 +36,5 @@ function matrix(classes, confusion) {
     { "--share": Math.sqrt(confusion[truth][predicted] / Math.max(1, ...confusion[truth])) });
   return el("div", { class: "matrix" }, table("Confusion matrix",
     ["True label", ...used.map((i) => `\u2192 ${classes[i]}`)],
-    used.map((truth) => [tag(classes[truth]), ...used.map((predicted) => cell(truth, predicted))])));
+    used.map((truth) => [tag(classes[truth], classes[truth]), ...used.map((predicted) => cell(truth, predicted))])));
 }

@@ -5,9 +5,12 @@ import { render } from "../ui/render.js";
 
 export function startFrame() {
   watch(drawFrame);
+  let wasLocked = false;
   watchParts(["connection"], ({ connection }) => {
     const login = /** @type {HTMLDialogElement} */ (byId("login"));
     if (connection === "locked" && byId("join").hidden && !login.open) login.showModal();
+    if (connection === "online" && wasLocked) login.close();
+    wasLocked = connection === "locked";
   });
 }
 

@@ -29,8 +29,10 @@ export const wasMorePrivate = ({ options }) => options.here && !staysHere();
  * @param {Press} press
  */
 export function changeSince({ card, options, revision = card.revision }) {
+  if (options.here !== staysHere()) {
+    const hasOtherTeam = store.card.here === card.here && store.card.recipients !== card.recipients;
+    return hasOtherTeam ? "the team has changed" : "\u201cPredict locally\u201d has changed";
+  }
   const isKnown = store.card === card || store.card.revision === revision; // a reply can be newer than the store
-  if (!isKnown) return "the models or their weights have changed";
-  if (options.here === staysHere()) return "";
-  return store.card.recipients === card.recipients ? "\u201cPredict locally\u201d has changed" : "the team has changed";
+  return isKnown ? "" : "the models or weights have changed";
 }

@@ -12,6 +12,7 @@
  * @property {number} [typical]
  * @property {number} [tells] its importance
  * @property {boolean} [empty] most rows have no value
+ * @property {{percent?: boolean}} [form]
  * @property {unknown} [picture]
  *
  * @typedef {object} Card

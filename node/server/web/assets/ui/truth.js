@@ -1,6 +1,6 @@
 // Gives the true label to a prediction of this node. The marks are those of the node's labelled rows.
 import { call, messageOf } from "../store/api.js";
-import { isAlone, redraw, store } from "../store/store.js";
+import { redraw, store } from "../store/store.js";
 import { classes, tag } from "./classes.js";
 import { el } from "./dom.js";
 import { grouped, sentence } from "./format.js";
@@ -12,7 +12,7 @@ const mostChips = 10; // classes; of more, people choose from a list
 let failure;
 
 /** whoGetsLabels says what leaves with a labelled row. It belongs beside the pickers. */
-export const whoGetsLabels = () => !isAlone() && store.labels?.leaves && el("p", { class: "leaves muted small" }, store.labels.leaves);
+export const whoGetsLabels = () => store.labels?.leaves && el("p", { class: "leaves muted small" }, store.labels.leaves);
 
 /** @param {string} round */
 export function truthPicker(round) {
