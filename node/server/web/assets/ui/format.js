@@ -17,6 +17,7 @@ export const rowCount = (n) => `${count(n)} ${n === 1 ? "row" : "rows"}`;
 
 /** @param {number} bytes */
 export function fileSize(bytes) {
+  if (bytes < 1e3) return `${bytes}\u00a0bytes`;
   const [unit, name] = bytes < 1e6 ? [1e3, "kB"] : bytes < 1e9 ? [1e6, "MB"] : [1e9, "GB"];
   return `${number(Number((bytes / unit).toPrecision(2)))}\u00a0${name}`;
 }
