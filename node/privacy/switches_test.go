@@ -31,7 +31,7 @@ func testMembersOnlyRejectsGuests(t *simulation.T) {
 		}
 	}
 	has(t, ana.stranger("GET /predict?weight=70"), "401", "for members only")
-	for _, request := range []string{"GET /healthz", "GET /readyz", "HEAD /healthz", "GET /", "GET /app.js"} {
+	for _, request := range []string{"GET /healthz", "GET /readyz", "HEAD /healthz", "GET /", "GET /page.js"} {
 		has(t, ana.stranger(request)[:3], "200")
 	}
 	has(t, ana.asOwner("GET /predict?weight=70"), "200")

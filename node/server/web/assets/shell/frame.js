@@ -1,5 +1,5 @@
 // What surrounds the tabs: the title, the line below the logo, and the state of the connection.
-import { hasCard, isAlone, store, watch, watchParts } from "../store/store.js";
+import { hasCard, isAlone, predictsImages, store, watch, watchParts } from "../store/store.js";
 import { byId, el } from "../ui/dom.js";
 import { render } from "../ui/render.js";
 
@@ -17,7 +17,7 @@ export function startFrame() {
 function drawFrame() {
   const { card, connection, isOwner } = store;
   const isLocked = connection === "locked";
-  const states = { guest: !isOwner, locked: isLocked, loading: !hasCard() && !isLocked, alone: isAlone() };
+  const states = { guest: !isOwner, locked: isLocked, loading: !hasCard() && !isLocked, alone: isAlone(), "of-pictures": predictsImages() };
   for (const [name, isOn] of Object.entries(states)) document.body.classList.toggle(name, isOn);
   document.title = hasCard() ? `${card.name} \u2013 Caucus` : "Caucus";
   render("node", isLocked ? "Members only" : hasCard() && teamLine());
