@@ -165,6 +165,7 @@ func TestOnlyTheOwnerUploadsOtherFormatsAndSizes(t *testing.T) {
 			{"a guest's zip", "PK\x03\x04...", nil, needsPassword},
 			{"a guest's Parquet", parquet, nil, needsPassword},
 			{"a guest's folder", "--x--", []string{"Content-Type: multipart/form-data; boundary=x"}, needsPassword},
+			{"another type of folder", "--x--", []string{"Content-Type: Multipart/Mixed; boundary=x"}, needsPassword},
 			{"a guest's long row", "Age,method\n60," + strings.Repeat("x", 3<<20) + "\n", nil, needsPassword},
 			{"no rows", ages(0), nil, "no rows"},
 			{"the owner's gzip", packed.String(), inDocker, ""},

@@ -2,6 +2,7 @@ package batch
 
 import (
 	"net/http"
+	"strings"
 
 	"github.com/gin-gonic/gin"
 
@@ -58,7 +59,8 @@ func (s UploadReader) readUpload(c *gin.Context) (any, error) {
 
 // checkRemote refuses folders and images, for an upload from another machine.
 func (s UploadReader) checkRemote(c *gin.Context) error {
-	if c.ContentType() == gin.MIMEMultipartPOSTForm || s.server.Team.CurrentView().Schema.IsImageModel() {
+	isFolder := strings.HasPrefix(strings.ToLower(c.ContentType()), "multipart/") // net/http also reads multipart/mixed
+	if isFolder || s.server.Team.CurrentView().Schema.IsImageModel() {
 		return api.NewProblem(http.StatusForbidden, "folders and images can be uploaded only from this node's machine. From here, use a terminal: caucus consensus FOLDER")
 	}
 	return nil
