@@ -10,6 +10,7 @@ import { prose, table } from "./ui/widgets.js";
 const mostRows = 13; // of a table that is not folded, with its titles
 const openAnswers = 3; // of the summary, on a node without switches
 
+let requests = 0; // the reply to an older one is no longer shown
 let hasChangedLabels = false; // since the tab was opened
 
 /** makePrivacy prepares the tab. */
@@ -18,7 +19,7 @@ export function makePrivacy() {
     hasChangedLabels = false;
     showSheet();
   });
-  watchParts(["card", "labels"], () => openTab() === "privacy" && showSheet());
+  watchParts(["connections", "card", "labels"], () => openTab() === "privacy" && showSheet());
   byId("share-labels").onclick = share;
   byId("undo-labels").onclick = () => change("/labels/undo");
   byId("clear-labels").onclick = () => confirm("Delete all labelled rows of this node? This cannot be undone.") && change("/labels/clear");
@@ -61,8 +62,10 @@ function showLabelled({ node, given, withheld = 0, shared = 0, shareable = 0 }, 
 }
 
 async function showSheet() {
+  const mine = ++requests;
   try {
     const [{ sections: [inShort, ...sections] }, labels] = await Promise.all([call("/privacy"), call("/labels")]);
+    if (mine !== requests) return;
     const section = ({ title, lines }) => el("section", { class: "stack" }, el("h2", null, title), lines.map(showLine));
     const open = Array.from(byId("in-short").querySelectorAll("details"), (part) => part.open);
     const hasRoom = document.body.classList.contains("read-only"); // it has no switches
@@ -70,6 +73,7 @@ async function showSheet() {
     fill("sheet", sections.map(section));
     showLabelled(labels, hasChangedLabels);
   } catch (problem) {
+    if (mine !== requests) return;
     fill("sheet");
     fill("in-short", el("section", { class: "bad-text", role: "alert" }, sentence(problem.message)));
   }

@@ -3,7 +3,7 @@ import { watchBoard } from "./board.js";
 import { outcome } from "./outcome.js";
 import { change, watchSetup } from "./settings.js";
 import { call } from "./store/api.js";
-import { store } from "./store/store.js";
+import { store, watchParts } from "./store/store.js";
 import { el, fill } from "./ui/dom.js";
 import { percent, rounded, sentence } from "./ui/format.js";
 import { bar } from "./ui/widgets.js";
@@ -40,6 +40,7 @@ export function triesPart() {
     update();
   });
   watchBoard(update);
+  watchParts(["connections"], update);
   return section;
 }
 

@@ -28,8 +28,8 @@ export function startOlderTabs() {
   monitorTeam();
   whenShown("test", showOwnScoreboard);
   whenShown("test", showMarks);
-  watchParts(["team"], ({ team }) => showTeam(team));
-  watchParts(["weights"], ({ weights }) => {
+  watchParts(["team", "connections"], ({ team }) => showTeam(team));
+  watchParts(["weights", "connections"], ({ weights }) => {
     showMemberWeights(weights.members);
     if (weights.worth?.state !== "measuring") showOwnScoreboard();
   });

@@ -94,6 +94,7 @@ async function followAsOwner(onEvent) {
   const isLoading = !store.setup;
   if (isLoading) load();
   await readEvents("/events", (isFirst) => {
+    if (isFirst) update({ connections: (store.connections ?? 0) + 1 });
     if (isFirst && !isLoading) load(); // new settings restart the node, which ends the stream
     onEvent();
   });

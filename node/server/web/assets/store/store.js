@@ -12,6 +12,7 @@
  * @property {import("../board.js").Board | null} [board] null if the team has no hidden test
  *
  * Only the owner gets these:
+ * @property {number} [connections] counts the event streams. Each change of settings begins a new one
  * @property {import("./types.js").Team} [team]
  * @property {import("./types.js").Weights} [weights]
  * @property {import("./types.js").Round[]} [rounds]
