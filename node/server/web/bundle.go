@@ -53,6 +53,7 @@ var resources = sync.OnceValue(func() map[string]resource {
 func bundle(name string) []byte {
 	result := esbuild.Build(esbuild.BuildOptions{
 		EntryPoints: []string{name}, Bundle: true, Format: esbuild.FormatESModule,
+		MinifyWhitespace: true, MinifyIdentifiers: true, // each phone of a class loads these through the tunnel
 		Plugins: []esbuild.Plugin{{Name: "assets", Setup: readEmbedded}},
 	})
 	if len(result.Errors) > 0 {
