@@ -4,12 +4,14 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"os"
 	"regexp"
 	"strings"
 	"testing"
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
@@ -75,8 +77,9 @@ func testDuplicateLabelledRowsInOneFileStayDistinct(t *simulation.T) {
 }
 
 // allThatIsTold returns what a member and a stranger get from a node with this table, of which it has labelled the
-// first rows. Each such node is in a team with the same token, since the digest depends on that.
-func allThatIsTold(t *simulation.T, csv string, token identity.Token) string {
+// first rows. Each such node is in a team with the same token, since the digest depends on that. It starts with a copy
+// of one state folder, since the card's revision depends on the node's key.
+func allThatIsTold(t *simulation.T, csv string, token identity.Token, stateRoot string) string {
 	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "diagnosis", Drop: []string{"hiv"}})
 	check(t, err)
 	c := lab(t, "ana", patients(1, 20))
@@ -85,6 +88,7 @@ func allThatIsTold(t *simulation.T, csv string, token identity.Token) string {
 	c.Table, c.Groups, c.Drop, c.Token = table, centroids.FromDataset(table, 0, c.Model.Card()), table.Dropped, &token
 	c.LentFile, err = lent.Encode(c.Model, "")
 	check(t, err)
+	check(t, os.CopyFS(c.StateRoot, os.DirFS(stateRoot)))
 	ana := start(t, c)
 	_, err = ana.owner.AddTable(t.Context(), api.TestTable{CSV: strings.Join(strings.SplitAfter(csv, "\n")[:1200], "")})
 	check(t, err)
@@ -114,9 +118,13 @@ func testDroppedCellChangesNoSharedByte(t *simulation.T) {
 	rows := patients(1, 1) + patients(1, 3100) + patients(2, 3100)
 	csv := "hiv," + header + "no," + strings.ReplaceAll(strings.TrimSpace(rows), "\n", "\nno,") + "\n"
 	token := identity.NewToken()
-	healthy := allThatIsTold(t, csv, token)
+	stateRoot := t.TempDir()
+	folder, err := state.OpenFolder(stateRoot, "ana")
+	check(t, err)
+	check(t, folder.Close())
+	healthy := allThatIsTold(t, csv, token, stateRoot)
 	has(t, healthy, `"digest"`, `"summary"`, `"features"`)
-	if ill := allThatIsTold(t, strings.Replace(csv, "\nno,", "\nyes,", 1), token); ill != healthy {
+	if ill := allThatIsTold(t, strings.Replace(csv, "\nno,", "\nyes,", 1), token, stateRoot); ill != healthy {
 		at := 0
 		for at < min(len(ill), len(healthy)) && ill[at] == healthy[at] {
 			at++
