@@ -16,6 +16,7 @@ import (
 	"caucus/node/addon/labels"
 	"caucus/node/addon/lend"
 	"caucus/node/addon/pack"
+	"caucus/node/addon/tries"
 	"caucus/node/addon/uploads"
 	"caucus/node/api"
 	"caucus/node/names"
@@ -40,7 +41,8 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 	countSent := func(to identity.ID, votes int) { s.Sent.Add(to, api.SentHeldOut, votes) }
 	heldOut := heldout.Start(s.Team, heldout.Config{Table: c.Table, Given: c.HeldOut, Sent: countSent, RowIDs: c.RowIDs})
 	s.IsOverlap = heldOut.IsOverlap
-	if err := lend.Start(s, c.lendConfig(heldOut)); err != nil {
+	holders, err := lend.Start(s, c.lendConfig(heldOut))
+	if err != nil {
 		return err
 	}
 	labelled, err := labels.Start(s, c.labelsConfig(), uploadReader)
@@ -51,7 +53,8 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 	if err != nil {
 		return err
 	}
-	student.Start(s, student.Config{Taken: test.Taken, Table: c.Table, Params: c.Params, Gate: test.Gate})
+	student.Start(s, student.Config{Taken: test.Taken, Table: c.Table})
+	tries.Start(s, tries.Config{Table: c.Table, FileDigest: c.FileDigest, Taken: test.Taken, Params: c.Params, Gate: test.Gate})
 	evaluator := scoring.Start(s.Team, c.scoringConfig(heldOut, labelled, test))
 	s.OnRound = append(s.OnRound, evaluator.OnRound)
 	s.OnAwait = append(s.OnAwait, evaluator.SkipDebounce)
@@ -60,8 +63,8 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 	n.team.Refresh() // update the team's snapshot (View) with what the add-ons have loaded from disk
 	test.StartMeasuring()
 	n.addOns = addOnStatus{
-		overBaseline: heldOut.OverBaseline,
-		adoptNames:   finder.Adopt, namesNote: finder.Note, labels: labelled.Labels,
+		overBaseline: heldOut.OverBaseline, mayHoldCopy: holders.Has,
+		adoptNames: finder.Adopt, namesNote: finder.Note, labels: labelled.Labels,
 		newTableNote: test.NewTableNotice, teamHasHandOut: test.IsHandedOut, fetchTable: test.FetchTable, handsOut: test.Offered != nil,
 	}
 	if test.Taken != nil {
@@ -155,6 +158,7 @@ type addOnStatus struct {
 	adoptNames     func(context.Context, *team.View)
 	namesNote      func() (note string, adopted bool)
 	labels         func() api.Labels
+	mayHoldCopy    func(identity.ID) bool
 	newTableNote   func() string
 	teamHasHandOut func() bool
 	fetchTable     func(context.Context) error
@@ -168,6 +172,7 @@ var noAddOns = addOnStatus{
 	adoptNames:     func(context.Context, *team.View) {},
 	namesNote:      func() (string, bool) { return "", false },
 	labels:         func() api.Labels { return api.Labels{} },
+	mayHoldCopy:    func(identity.ID) bool { return false },
 	newTableNote:   func() string { return "" },
 	teamHasHandOut: func() bool { return false },
 }

@@ -35,17 +35,19 @@ type Config struct {
 	Name        string                       // name of the node and its state directory; the default is like ana-knn
 	DisplayName string                       // overrides the name that other members see
 	Model       ml.Model                     // the model that votes
-	Params      map[string]string            // Model's hyperparameters as the user typed them, shown in a student's GET /tries
+	Params      map[string]string            // Model's hyperparameters as the user typed them, shown in GET /tries
 	Groups      *centroids.Set               // summary of the training rows for other members; nil sends none
 	Table       *dataset.Dataset             // training data, also used to score the members' models; requires Groups
 	MinRows     int                          // categories in fewer rows are kept private; Groups must be built with the same minimum
 	File        string                       // path of the training data, for messages; may be empty
+	FileDigest  string                       // hash of that file's content; may be empty
 	HeldOut     <-chan heldout.ExternalVotes // out-of-fold predictions of a Model that was fitted elsewhere; may be nil
 	RowIDs      *team.RowIDs                 // set to match rows with teammates by an id column; Table must then have IDs
 	Drop        []string                     // columns dropped from Table; they are also dropped from labelled rows
 	Withheld    []string                     // columns that SendsRows leaves blank, such as ids
 	LentFile    []byte                       // the serialised Model (lent.Encode) or its predictions, for teammates; nil shares neither
 	NotLent     error                        // why LentFile is nil, although the user asked for it
+	NotSent     error                        // why SendsRows is false, although the user asked for it
 	Policy      export.Policy                // which copies may leave; LentFile has passed it
 	Mailed      []*lend.SignedModel          // other people's models, loaded from files (--with); they vote like members
 	MailedFiles []string                     // the absolute paths of those files

@@ -123,6 +123,7 @@ func (c Config) PrivacyFacts() privacy.Facts {
 	}
 	f.Withheld = c.withheldFeatures()
 	f.SentColumns = c.SentColumns()
+	f.NotLent, f.NotSent = c.NotLent, c.NotSent
 	f.InNotebook = c.Setup.Fixed != "" && c.Setup.Command != nil // a container's node has no "caucus set" at all
 
 	if c.File != "" && c.HiddenTest.Taken == nil && c.HiddenTest.Offered == nil { // a handed-out table's file name is just a hash
@@ -176,8 +177,8 @@ func (n *Node) countSentRows(model ml.Model) {
 	}
 }
 
-// sheet returns the report on what data leaves this node: f, updated with the current members and the counts of data sent.
-func (n *Node) sheet(f privacy.Facts) api.Sheet {
+// currentFacts returns f, updated with the current members and the counts of data sent.
+func (n *Node) currentFacts(f privacy.Facts) privacy.Facts {
 	v := n.team.CurrentView()
 	whole := v.Self.Model.Card().CountingPersons(f.Whole.PersonCounts)
 	whole.Persons = f.Whole.Persons
@@ -185,7 +186,7 @@ func (n *Node) sheet(f privacy.Facts) api.Sheet {
 	f.Public = cmp.Or(n.public.URL(), f.Public)
 	labelled := n.addOns.labels()
 	f.Labelled = labelled.Given[n.Name()] - labelled.Withheld
-	f.SharedLabels = labelled.Shared
+	f.SharedLabels, f.WithheldLabels = labelled.Shared, labelled.Withheld
 	isListed := func(m *team.Member) bool { return v.Member(m.ID) != nil }
 	f.Members = slices.Concat(v.Members[1:], slices.DeleteFunc(slices.Clone(v.Away), isListed))
 	f.Members = slices.DeleteFunc(f.Members, func(m *team.Member) bool { return m.IsMailed() && !n.team.Cluster.IsKnownMember(m.ID) })
@@ -193,14 +194,10 @@ func (n *Node) sheet(f privacy.Facts) api.Sheet {
 		if m.Lent != nil && !m.Lent.Mailed {
 			f.Borrowed = append(f.Borrowed, m.Name)
 		}
+		if !f.Lends() && n.addOns.mayHoldCopy(m.ID) {
+			f.Holders = append(f.Holders, m.Name)
+		}
 	}
 	f.Left, f.Address = n.sent.Counts(), strings.TrimPrefix(n.url, "http://")
-	sheet := f.Report()
-	if labelled.Withheld > 0 {
-		const text = "Which labelled rows stay? Those that you added while predicting locally (now %d). " +
-			"Members get them only if you agree, in the web UI or in a terminal: %s"
-		line := api.SheetLine{Text: fmt.Sprintf(text, labelled.Withheld, f.Ask("label --share"))}
-		sheet.Sections[0].Lines = append(sheet.Sections[0].Lines, line)
-	}
-	return sheet
+	return f
 }

@@ -46,6 +46,9 @@ func (h *runner) setup(ctx context.Context, fixed string) server.Setup {
 			return api.NewProblem(http.StatusLocked, "your node is busy with another change. Try again when that is done")
 		}
 		defer h.changing.Unlock()
+		if asked.Seen != "" && asked.Seen != h.shown.Load().Revision {
+			return api.NewProblem(http.StatusPreconditionFailed, "nothing was done, since your node has just been changed from elsewhere. Check its settings, and try again")
+		}
 		c := change{Change: asked, done: make(chan error, 1)}
 		select {
 		case h.changes <- c:
@@ -271,8 +274,10 @@ func (h *runner) checkTask(ctx context.Context, c change, typed settings.Setting
 	request = settings.Request{Given: typed, TaskOf: resume.TaskReader(reading, loader.LoadModel)}
 	if typed.Has(settings.Data) && typed.Data == "" && h.node.CanTakeTable() {
 		err = h.node.FetchTable(ctx)
-	} else if question := h.leftBehind(ctx, request, asked.Join, last); question != "" && !c.IsConfirmed {
-		err = api.NewProblem(http.StatusConflict, question)
+	} else if !c.IsConfirmed {
+		if question := withInvited(h.leftBehind(ctx, request, asked.Join, last), h.invitedChanges(typed)); question != "" {
+			err = api.NewProblem(http.StatusConflict, question)
+		}
 	}
 	return request, err
 }

@@ -2,7 +2,10 @@ package agent
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"encoding/json"
 	"errors"
+	"fmt"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -11,6 +14,7 @@ import (
 	"caucus/cluster/state"
 	"caucus/internal/settings"
 	"caucus/internal/terminal/describe"
+	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/note"
 )
@@ -123,12 +127,26 @@ func (h *runner) setPlan(p *plan) {
 		Advice:       append(describe.Advice(c.Model, p.leftOut()), p.advice...),
 		TableEdits:   c.HiddenTest.Edits,
 		NotDropped:   p.notDropped(),
+		Model:        ownModel(c.Model.Card()),
 	}
 	if t := c.HiddenTest.Taken; t != nil {
 		shown.Taken = t.KeeperName
 	}
+	text, _ := json.Marshal(shown) // the reply of GET /settings reports a failure
+	shown.Revision = fmt.Sprintf("%.8x", sha256.Sum256(text))
 	h.plan = p
 	h.shown.Store(shown)
+}
+
+func ownModel(card ml.Card) api.OwnModel {
+	own := api.OwnModel{Kind: card.Kind, Target: card.Target, Rows: card.Rows, Score: card.Accuracy, Later: card.Later, Facts: card.Facts}
+	if !card.IsImageModel() {
+		own.Features = ml.Names(card.Columns)
+	}
+	if card.Number != nil {
+		own.IsNumber, own.Score = true, card.Number.Error
+	}
+	return own
 }
 
 // shownSettings returns the settings as the web UI names them: uploads without a path, and columns as the table spells them.

@@ -143,6 +143,7 @@ func (h *runner) finishPlan(ctx context.Context, p *plan, out *Host, own draft, 
 	p.Record = p.Record.WithScopes(p.Record.Scopes().ForColumns(p.config.SentColumns()))
 	digests := p.loaded.digests
 	data := p.Settings.Only(settings.Data)
+	p.config.FileDigest = digests[p.files()[0]]
 	p.config.IsTableOutdated = func() bool { return digests.HasChanged(data) }
 	p.config.HiddenTest.Gate = hiddentest.NewGate()
 	if own.Table != nil {

@@ -40,7 +40,7 @@ func (h *runner) renewBudget(c change) error {
 // applySendRows sets d.SendsRows if --send-rows applies. If the node cannot send, stating the setting is an error, and a
 // saved one gets a note. A spent budget stops no start, and is a budgetQuestion for a change that states the setting.
 func (h *Host) applySendRows(ctx context.Context, d *draft, wanted spec) error {
-	d.SendsRows = false
+	d.SendsRows, d.NotSent = false, nil
 	ids := append(d.parent.idFeatureNames(d.Model.Card()), wanted.ID, wanted.Person)
 	if d.Table != nil && dataset.IsNoPersons(wanted.Person) {
 		for _, c := range d.Table.Columns {
@@ -54,7 +54,8 @@ func (h *Host) applySendRows(ctx context.Context, d *draft, wanted spec) error {
 		return nil
 	}
 	if d.Here {
-		h.note(d, "no rows are sent, since your node predicts locally (--here)")
+		d.NotSent = errors.New("no rows are sent, since your node predicts locally (--here)")
+		h.note(d, d.NotSent.Error())
 		return nil
 	}
 	err := d.checkSendRows(ctx, wanted)
@@ -85,11 +86,14 @@ func (h *Host) applySendRows(ctx context.Context, d *draft, wanted spec) error {
 			h.note(d, fmt.Sprintf(text, phrase.Names(added)))
 		}
 	case isSpent:
-		h.note(d, fmt.Sprintf("no rows are sent: %v. %s", err, toRenew))
+		d.NotSent = fmt.Errorf("no rows are sent: %w. %s", err, toRenew)
 	case wanted.given.Has(settings.SendRows):
 		return terminal.UsageError("your rows cannot be sent: %w (--send-rows)", err)
 	default:
-		h.note(d, fmt.Sprintf("no rows are sent: %v", err))
+		d.NotSent = fmt.Errorf("no rows are sent: %w", err)
+	}
+	if d.NotSent != nil {
+		h.note(d, d.NotSent.Error())
 	}
 	return nil
 }

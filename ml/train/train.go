@@ -13,6 +13,8 @@ import (
 	"strings"
 	"weak"
 
+	"gonum.org/v1/gonum/stat"
+
 	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/ml/algorithms"
@@ -56,6 +58,7 @@ type Model struct {
 	table     weak.Pointer[dataset.Dataset] // the training data
 	order     *TimeOrder                    // of the training data; nil if its folds are random
 	outOfFold outOfFold                     // the predictions behind the card's scores
+	errorSD   float64                       // regression: the standard deviation of their absolute errors
 	isSmall   bool                          // see ml.Properties
 	facts     *ml.Facts                     // diagnostics with all columns suspected of target leakage; card.Facts has room for only a few
 }
@@ -64,6 +67,18 @@ var _ ml.BuiltIn = (*Model)(nil)
 
 // Card returns what the model predicts, and how well.
 func (m *Model) Card() ml.Card { return m.card }
+
+// ScoreInterval returns the 95% confidence interval of the card's accuracy or MAE, or nil if that was not measured here.
+func (m *Model) ScoreInterval() []float64 {
+	if m.card.Number == nil {
+		return m.card.AccuracyInterval()
+	}
+	if len(m.outOfFold.answers) == 0 {
+		return nil
+	}
+	margin := 1.96 * m.errorSD / math.Sqrt(float64(cmp.Or(m.card.Tested, len(m.outOfFold.answers))))
+	return []float64{max(0, m.card.Number.Error-margin), m.card.Number.Error + margin}
+}
 
 // WithExtremesOf implements ml.Trimmable.
 func (m *Model) WithExtremesOf(table ml.Card) ml.Model {
@@ -218,6 +233,7 @@ func (m *Model) measure(answers [][]float64, truth algorithms.Data, later *timeS
 	case len(answers) == 0:
 	case m.card.Number != nil:
 		m.card.Number.Measure(slices.Concat(answers...), errors)
+		m.errorSD = stat.PopStdDev(errors, nil)
 		m.card.Facts = newFacts(answers, truth, nil)
 	case len(m.card.Labels) > 1:
 		m.calibration = calibrate(answers, truth.Y)

@@ -1,6 +1,10 @@
 package api
 
-import "time"
+import (
+	"time"
+
+	"caucus/internal/advice"
+)
 
 // Kinds of data that can leave a node. Package privacy has a rule for each.
 const (
@@ -43,6 +47,15 @@ type SheetLine struct {
 	Stop  string     `json:"stop,omitempty" description:"the command that stops the node from sending it"`
 	Table [][]string `json:"table,omitempty" description:"the values that are sent; the first row has the column titles"`
 	Long  bool       `json:"long,omitempty" description:"the table is long, so a screen shows only its first rows"`
+
+	IfHere string `json:"if_here,omitempty" description:"only for the web UI: replaces text in a browser that predicts locally"`
+}
+
+// Sharing is all that the web UI says about what leaves a node.
+type Sharing struct {
+	Sections  []SheetSection    `json:"sections"`
+	Sentences map[string]string `json:"sentences"` // by their headings in node/privacy/web.txt
+	Advice    []advice.Advice   `json:"advice,omitempty"`
 }
 
 // Sent counts one kind of data sent to one member, or to all clients without the password.

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"caucus/internal/advice"
+	"caucus/ml"
 )
 
 // Settings are the flags of "caucus serve" that the web UI can change; each JSON name is the name of a flag. GET
@@ -66,6 +67,21 @@ type Setup struct {
 
 	Values     []SettingValue `json:"values,omitempty" description:"the settings as flags, with their sources"`
 	NotDropped []string       `json:"not_dropped,omitempty" description:"the names in drop that the table lacks"`
+
+	Model    OwnModel `json:"model,omitzero" description:"the model that these settings have made"`
+	Revision string   `json:"revision,omitempty" description:"changes with all other fields but progress"`
+}
+
+// OwnModel sums up a node's model for its owner, without the redaction of its card.
+type OwnModel struct {
+	Kind     string    `json:"kind" description:"model type, such as randforest"`
+	Target   string    `json:"target,omitempty" description:"name of the target column, if known"`
+	Rows     int       `json:"rows,omitempty" description:"number of training rows"`
+	Features []string  `json:"features,omitempty" description:"names of its features; absent for images"`
+	IsNumber bool      `json:"is_number,omitempty" description:"the task is regression"`
+	Score    float64   `json:"score,omitempty" description:"held-out accuracy from 0 to 1, or MAE; absent if not measured"`
+	Later    *ml.Later `json:"later,omitempty" description:"its score in a time-based split, if worse"`
+	Facts    *ml.Facts `json:"facts,omitempty" description:"its baseline score, feature importances and other diagnostics"`
 }
 
 // A SettingValue is one line of "caucus set".
@@ -125,6 +141,8 @@ type Preview struct {
 	Problem  string       `json:"problem" description:"why no model can be trained with these settings; empty if one can"`
 
 	NoteDetails []NoteDetail `json:"note_details,omitempty" description:"more about each of notes, by index"`
+
+	NotDropped []string `json:"not_dropped,omitempty" description:"the names in drop that the table lacks; only those of the setting drop may be missing"`
 
 	Advice []advice.Advice `json:"advice,omitempty" description:"The advice in notes and problem, for clients that word it themselves."`
 }

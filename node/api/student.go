@@ -17,19 +17,20 @@ type Recipe struct {
 	Drop   []string          `json:"drop" description:"columns that are removed from the table"`
 }
 
-// A Try is a model that this node has trained on a handed-out table. GET /tries lists them.
+// A Try is a model that this node has trained. GET /tries lists them.
 type Try struct {
-	Number   int      `json:"number" description:"number of the submission; the first is 1"`
-	Settings Recipe   `json:"settings" description:"send these to PATCH /settings to train this model again"`
-	Only     []string `json:"only,omitempty" description:"the model's features; set only if this list is shorter than settings.ignore"`
-	Table    string   `json:"table" description:"identifies the version of the handed-out table"`
-	Figure   float64  `json:"figure" description:"cross-validated accuracy or MAE on that table"`
-	Mark     *Mark    `json:"mark,omitempty" description:"the score on the hidden test; absent until the model is scored"`
+	Number   int       `json:"number" description:"number of the submission; the first is 1"`
+	Settings Recipe    `json:"settings" description:"send these to PATCH /settings to train this model again"`
+	Only     []string  `json:"only,omitempty" description:"the model's features; set only if this list is shorter than settings.ignore"`
+	Table    string    `json:"table" description:"identifies the version of the training table"`
+	Figure   float64   `json:"figure" description:"cross-validated accuracy or MAE on that table"`
+	Interval []float64 `json:"interval,omitempty" description:"95% CI of figure"`
+	Mark     *Mark     `json:"mark,omitempty" description:"the score on the hidden test; absent until the model is scored"`
 
 	IsCurrent  bool `json:"is_current" description:"the node serves this model now"`
 	IsOnBoard  bool `json:"is_on_board" description:"the leaderboard shows this submission, since it was the last one scored"`
 	IsOutdated bool `json:"is_outdated" description:"the table or the test set has changed since"`
-	IsBest     bool `json:"is_best" description:"best rounded test score among those that are not outdated, so several can tie; false if all others are outdated"`
+	IsBest     bool `json:"is_best" description:"best score among those that are not outdated; on a handed-out table, the rounded test score, so several can tie; false if all others are outdated"`
 }
 
 // A Mark is one model's result on a hidden test, rounded as on the leaderboard.

@@ -156,9 +156,10 @@ type Card struct {
 
 	PersonColumn string `json:"person_column,omitempty" description:"the person column, if it was recognised and not stated; needs the password"`
 
-	Voters     int    `json:"voters" description:"number of members that can vote now, this node included"`
-	Recipients string `json:"recipients,omitempty" description:"who gets an input row from this node, as a sentence; absent if nobody does"`
-	Revision   string `json:"revision" description:"changes with the voters, their models and their weights"`
+	Voters       int    `json:"voters" description:"number of members that can vote now, this node included"`
+	Recipients   string `json:"recipients,omitempty" description:"who gets an input row from this node, as a sentence; absent if nobody does"`
+	NoRecipients string `json:"no_recipients" description:"the sentence in its place, also for a request with here=true"`
+	Revision     string `json:"revision" description:"changes with the voters, their models and their weights"`
 
 	OwnNames ml.Spelling `json:"own_names,omitzero" description:"for Iris, the names in this node's table that differ from target and classes"`
 

@@ -8,6 +8,9 @@ import (
 	"caucus/node/team"
 )
 
+// NoRecipients is said in place of Recipients if there are none, or if a request predicts locally.
+const NoRecipients = "Your input stays on this node."
+
 // Recipients says who may get an input row from this node, unless it predicts locally. It returns "" if nobody does.
 // Offline members count, since they may be back in time. A guest is not told the hosts of model servers.
 func Recipients(v *team.View, isOwner bool) string {

@@ -12,6 +12,8 @@ import (
 	"text/template"
 	"time"
 
+	"caucus/internal/advice"
+	"caucus/internal/phrase"
 	"caucus/internal/plain"
 	"caucus/ml"
 	"caucus/node/api"
@@ -22,47 +24,72 @@ import (
 // Facts are the input of report.txt, the template of the privacy report that tells users what their node shares.
 type Facts struct {
 	Switches
-	Name          string
-	Version       string    // the release of Caucus
-	File          string    // name of the training file or folder; may be empty
-	Card          team.Card // the redacted card that members get
-	Whole         ml.Card   // the card before redaction
-	Unlisted      []string  // see UnlistedCategories
-	RareLabels    string    // warning that names the labels with very few rows; may be empty
-	HasTable      bool      // the node has its model's training data
-	Server        bool      // an external model server makes the predictions
-	InNotebook    bool      // a notebook or script has started the node, and only it can change the model
-	Nearby        bool
-	Public        string // the node's Internet address, or its tunnel
-	Members       []*team.Member
-	Borrowed      []string // the teammates that have lent this node a copy of their model
-	Mailed        []string // the members whose models were loaded from files (--with)
-	Least         int      // minimum size of a cluster of training rows whose mean is shared (--groups)
-	Drop          []string // columns excluded with --drop
-	Withheld      []string // features that --send-rows leaves blank
-	SentColumns   []string // and those that it sends
-	Labelled      int      // number of labelled rows
-	SharedLabels  int      // how many of them members can fetch with their targets
-	HandedOut     int      // number of rows handed out to members
-	HandedColumns []string
-	Tested        int     // number of rows in the hidden test
-	IsSplit       bool    // the hidden test was split off the node's own table
-	Left          *Counts // what has been sent so far; nil if the node is not running
-	Address       string  // the node's address for --node; empty if it is not running
+	Name           string
+	Version        string    // the release of Caucus
+	File           string    // name of the training file or folder; may be empty
+	Card           team.Card // the redacted card that members get
+	Whole          ml.Card   // the card before redaction
+	Unlisted       []string  // see UnlistedCategories
+	RareLabels     string    // warning that names the labels with very few rows; may be empty
+	HasTable       bool      // the node has its model's training data
+	Server         bool      // an external model server makes the predictions
+	InNotebook     bool      // a notebook or script has started the node, and only it can change the model
+	Nearby         bool
+	Public         string // the node's Internet address, or its tunnel
+	Members        []*team.Member
+	Borrowed       []string // the teammates that have lent this node a copy of their model
+	Mailed         []string // the members whose models were loaded from files (--with)
+	Least          int      // minimum size of a cluster of training rows whose mean is shared (--groups)
+	Drop           []string // columns excluded with --drop
+	Withheld       []string // features that --send-rows leaves blank
+	SentColumns    []string // and those that it sends
+	Labelled       int      // number of labelled rows
+	SharedLabels   int      // how many of them members can fetch with their targets
+	HandedOut      int      // number of rows handed out to members
+	HandedColumns  []string
+	Tested         int      // number of rows in the hidden test
+	IsSplit        bool     // the hidden test was split off the node's own table
+	Left           *Counts  // what has been sent so far; nil if the node is not running
+	Address        string   // the node's address for --node; empty if it is not running
+	WithheldLabels int      // number of labelled rows that await the owner's consent
+	NotLent        error    // why nothing is lent, although the owner has asked for it
+	NotSent        error    // the same for training rows
+	Holders        []string // the members that may still have a copy that is no longer lent
+	InWebUI        bool     // the report is for the owner's page
+	HasControls    bool     // that page can change the node, so it needs no command for what it has a control for
 
 	Again func(setting, value string) string // returns the command that restarts the node with a changed setting
 }
 
 // With returns the command that starts the node with a new setting.
-func (f Facts) With(setting, value string) string { return plain.Line(f.Again(setting, value)) }
+func (f Facts) With(setting, value string) string {
+	if f.HasControls && setting != "nearby" && setting != "id" {
+		return ""
+	}
+	return plain.Line(f.Again(setting, value))
+}
 
 // Lends reports whether members get a copy of the model, or of its answers.
 func (f Facts) Lends() bool { return f.Card.IsLender() }
 
 // HasSentRows reports whether training rows have left, by --send-rows or in a handed-out table.
-func (f Facts) HasSentRows() bool {
-	isRows := func(sent api.Sent) bool { return sent.What == api.SentSample || sent.What == api.SentTables }
-	return f.Left != nil && slices.ContainsFunc(f.Left.Sent, isRows)
+func (f Facts) HasSentRows() bool { return f.receivers(api.SentSample, api.SentTables) != nil }
+
+// HasSentTest reports whether rows of a hidden test have left.
+func (f Facts) HasSentTest() bool { return f.receivers(api.SentTestRows) != nil }
+
+// RowReceivers names the members that have got training or test rows.
+func (f Facts) RowReceivers() string {
+	return phrase.Few(f.receivers(api.SentSample, api.SentTables, api.SentTestRows))
+}
+
+func (f Facts) receivers(kinds ...string) (names []string) {
+	for _, sent := range cmp.Or(f.Left, &Counts{}).Sent {
+		if slices.Contains(kinds, sent.What) && !slices.Contains(names, sent.Name) {
+			names = append(names, sent.Name)
+		}
+	}
+	return names
 }
 
 // CountsPersons reports whether a listed category needs several persons, and not only rows.
@@ -88,7 +115,7 @@ func (f Facts) StopExternalModel() string {
 
 // StayHere returns the command that keeps all rows on this machine.
 func (f Facts) StayHere() string {
-	if f.HandedOut > 0 {
+	if f.HandedOut > 0 && !f.HasControls {
 		return f.With("hand-out", "false") + " --here" // a restart, which takes both flags: "caucus set" has no --hand-out
 	}
 	return f.With("here", "true")
@@ -111,7 +138,10 @@ func (f Facts) MayTellRareCases() bool { return f.Card.Folds == team.FoldsSoon &
 
 // Ask returns the command line that runs a caucus subcommand against this node.
 func (f Facts) Ask(command string) string {
-	if f.Address == "" {
+	switch {
+	case f.InWebUI && command != "stop": // each page with the password has these controls
+		return ""
+	case f.Address == "":
 		return "caucus " + command
 	}
 	return "caucus " + command + " --node " + f.Address
@@ -121,16 +151,18 @@ var (
 	//go:embed report.txt
 	reportText string
 	//go:embed file.txt
-	fileText  string
+	fileText string
+	//go:embed web.txt
+	webText   string
 	sentences = sync.OnceValue(func() *template.Template {
 		return template.Must(template.New("node").Funcs(template.FuncMap{
-			"line": plain.Line, "join": strings.Join, "inCopy": LentModelDisclosure, "inAnswers": LentPredictionsDisclosure, "rows": ml.CountRows,
+			"line": plain.Line, "join": strings.Join, "few": phrase.Few, "inCopy": LentModelDisclosure, "inAnswers": LentPredictionsDisclosure, "rows": ml.CountRows,
 			"today":   func() string { return time.Now().Format("2 January 2006") },
 			"percent": func(x float64) string { return fmt.Sprintf("%.0f%%", 100*x) },
 			"numbers": func(n ml.NumberCard) string {
 				return formatRange(n.Column())
 			},
-		}).Parse(reportText + fileText))
+		}).Parse(reportText + fileText + webText))
 	})
 
 	//go:embed page.html
@@ -148,8 +180,22 @@ func (f Facts) Report() api.Sheet {
 	return sheet
 }
 
+// Sharing renders the report for the web UI, with the sentences that stand beside its controls.
+func (f Facts) Sharing() api.Sharing {
+	f.InWebUI = true
+	sharing := api.Sharing{Sections: f.Report().Sections, Sentences: map[string]string{}, Advice: advice.In(f.NotLent, f.NotSent)}
+	for _, section := range render("web", f, nil) {
+		var texts []string
+		for _, line := range section.Lines {
+			texts = append(texts, line.Text)
+		}
+		sharing.Sentences[section.Title] = strings.Join(texts, "\n")
+	}
+	return sharing
+}
+
 // render executes the named template, and parses its output by the first character of each line: "#" begins a section, "-" is
-// a statement, ">" is its Stop command, and "|" names its table, which the function table supplies.
+// a statement, ">" is its Stop command, "~" its IfHere, and "|" names its table, which the function table supplies.
 func render(name string, facts any, table func(name string) [][]string) (sections []api.SheetSection) {
 	var all strings.Builder
 	if err := sentences().ExecuteTemplate(&all, name, facts); err != nil {
@@ -167,6 +213,8 @@ func render(name string, facts any, table func(name string) [][]string) (section
 			last = &section.Lines[len(section.Lines)-1]
 		case ">":
 			last.Stop = text
+		case "~":
+			last.IfHere = text
 		case "|":
 			last.Table, last.Long = table(text), text == "means"
 		}

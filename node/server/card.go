@@ -76,6 +76,7 @@ func (s *Server) cardOf(c *gin.Context, v *team.View, redact bool) api.Card {
 		reply.PersonColumn = s.Persons.Column
 	}
 	reply.Revision = s.revision(v.Asked)
+	reply.NoRecipients = privacy.NoRecipients
 	if !s.Here {
 		reply.Recipients = privacy.Recipients(v.Asked, isOwner)
 	}

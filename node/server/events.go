@@ -37,21 +37,25 @@ func sendEvent(c *gin.Context, name string, body any) {
 	c.Writer.Flush()
 }
 
-// events streams the card, the members, the weights, the recent rounds and the feeds of the add-ons to the web UI.
+// events streams all that the web UI shows to its owner, as it changes.
 func (s *Server) events(c *gin.Context) (any, error) {
 	s.Team.Cluster.RedialSoon() // whoever opens the web UI expects to see the members that are back
 	core := func(ctx context.Context, send func(string, any) bool) {
-		for tick := time.Tick(time.Second); ctx.Err() == nil; {
+		Repeat(ctx, time.Second, func() {
 			send("members", s.Members(ctx))
 			send("weights", s.weightsForPage(c))
 			send("rounds", s.Recent.List(s.Team.CurrentView(), 20))
-			select {
-			case <-ctx.Done():
-			case <-tick:
-			}
-		}
+		})
 	}
-	s.ServeFeeds(c, append([]Feed{s.cardFeed(c), core}, s.Feeds...)...)
+	hasControls := s.whyReadOnly(c.Request) == "" && s.Setup.Fixed == ""
+	feeds := []Feed{s.cardFeed(c), core, Polled("settings", func(c *gin.Context) any { return s.setupFor(c) })(c)}
+	feeds = append(feeds, func(ctx context.Context, send func(string, any) bool) {
+		Repeat(ctx, time.Second, func() { send("sharing", s.Sharing(hasControls)) })
+	})
+	for _, feedFor := range s.Feeds {
+		feeds = append(feeds, feedFor(c))
+	}
+	s.ServeFeeds(c, feeds...)
 	return nil, nil
 }
 

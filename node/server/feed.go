@@ -19,6 +19,29 @@ import (
 // previous event with the same name, and reports whether it sent the event.
 type Feed func(ctx context.Context, send func(name string, body any) bool)
 
+// Polled returns, for each request, a feed that looks at a value a few times a second. That must be cheap.
+func Polled(name string, value func(*gin.Context) any) func(*gin.Context) Feed {
+	return func(c *gin.Context) Feed {
+		return func(ctx context.Context, send func(string, any) bool) {
+			Repeat(ctx, Often, func() { send(name, value(c)) })
+		}
+	}
+}
+
+// Often is the pause of a feed whose changes a user waits for.
+const Often = 250 * time.Millisecond
+
+// Repeat calls look now, and then after each pause until ctx ends.
+func Repeat(ctx context.Context, pause time.Duration, look func()) {
+	for tick := time.Tick(pause); ctx.Err() == nil; {
+		look()
+		select {
+		case <-ctx.Done():
+		case <-tick:
+		}
+	}
+}
+
 // MaxGuestStreams limits the open streams of clients without the password. Each needs a compressor of about 1 MB.
 const MaxGuestStreams = 64
 

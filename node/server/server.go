@@ -46,6 +46,7 @@ type Server struct {
 	Members   func(context.Context) api.Members
 	Doctor    func() []api.Finding
 	Sheet     func() api.Sheet
+	Sharing   func(hasControls bool) api.Sharing
 	Ready     func() error // returns why the node is not ready yet
 	NotJoined func() bool  // reports whether the node has failed to join its team; may be nil
 
@@ -66,7 +67,7 @@ type Server struct {
 // Hooks let add-ons take part in the core routes. An add-on appends its functions when it starts.
 type Hooks struct {
 	OnRound      []func()                              // called after each ensemble prediction that somebody has requested
-	Feeds        []Feed                                // add events to /events
+	Feeds        []func(*gin.Context) Feed             // add events to /events
 	GuestFeeds   []func(*gin.Context) Feed             // add one kind of event each to /events/public
 	OnAwait      []func() (done func())                // called when Server.Await begins to wait; done is called when the wait ends
 	OnRemove     []func(nameOrID string) (found bool)  // called to forget a removed member

@@ -25,7 +25,8 @@ type Setup struct {
 type Change struct {
 	To          api.Settings
 	IsConfirmed bool
-	MustLast    bool // refuse it if a variable or the --config file would undo it at the next start
+	MustLast    bool   // refuse it if a variable or the --config file would undo it at the next start
+	Seen        string // if not empty, refuse it unless this is still api.Setup.Revision
 }
 
 // whyReadOnly returns why the request may not change this node's settings, or "" if it may.
@@ -41,10 +42,14 @@ func (s *Server) whyReadOnly(r *http.Request) string {
 
 func (s *Server) setup(c *gin.Context) (any, error) {
 	c.Header("Cache-Control", "no-store")
+	return s.setupFor(c), nil
+}
+
+func (s *Server) setupFor(c *gin.Context) api.Setup {
 	if reason := s.whyReadOnly(c.Request); reason != "" {
-		return api.Setup{Fixed: reason}, nil
+		return api.Setup{Fixed: reason}
 	}
-	return s.Setup.Now(), nil
+	return s.Setup.Now()
 }
 
 func (s *Server) changeSetup(c *gin.Context) (any, error) {
@@ -54,7 +59,7 @@ func (s *Server) changeSetup(c *gin.Context) (any, error) {
 	if err := body.Decode(&to); err != nil {
 		return nil, fmt.Errorf(`invalid settings: %w. Send JSON such as {"model": "tree"}; GET /settings lists the fields`, err)
 	}
-	change := Change{To: to, IsConfirmed: c.Query("confirm") == "true", MustLast: c.Query("lasting") == "true"}
+	change := Change{To: to, IsConfirmed: c.Query("confirm") == "true", MustLast: c.Query("lasting") == "true", Seen: c.Query("seen")}
 	if err := s.Setup.Change(change); err != nil {
 		return nil, err
 	}
@@ -62,6 +67,7 @@ func (s *Server) changeSetup(c *gin.Context) (any, error) {
 }
 
 type settingsQuery struct {
-	Confirm bool `query:"confirm" description:"go ahead with a change that got status 409"`
-	Lasting bool `query:"lasting" description:"refuse what a variable or the config file would undo at the next start"`
+	Confirm bool   `query:"confirm" description:"go ahead with a change that got status 409"`
+	Lasting bool   `query:"lasting" description:"refuse what a variable or the config file would undo at the next start"`
+	Seen    string `query:"seen" description:"the revision from GET /settings; if it has changed since, the status is 412"`
 }

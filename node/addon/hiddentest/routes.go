@@ -27,7 +27,7 @@ type routes struct {
 func (s routes) add() {
 	s.OnRemove = append(s.OnRemove, s.test.Forget)
 	s.WeightsReady = append(s.WeightsReady, s.test.IsReady)
-	s.Feeds = append(s.Feeds, s.memberFeed)
+	s.Feeds = append(s.Feeds, func(*gin.Context) server.Feed { return s.memberFeed })
 	s.GuestFeeds = append(s.GuestFeeds, s.guestFeed)
 	if atStart, taken := s.Setup.Now, s.test.Taken; atStart != nil && taken != nil {
 		s.Setup.Now = func() api.Setup {

@@ -34,7 +34,7 @@ type routes struct {
 }
 
 func (s routes) add() {
-	s.Feeds = append(s.Feeds, s.feed)
+	s.Feeds = append(s.Feeds, func(*gin.Context) server.Feed { return s.feed })
 	s.Route("GET /labels", server.Owner, s.labels).Doc(server.TagScores, nil, api.Labels{},
 		"How many labelled rows each member has, and whose rows this node fits its weights on.")
 	s.Route("POST /labels", server.Owner, s.addLabels).Doc(server.TagScores, []api.Labelled{}, api.Labels{},

@@ -53,10 +53,11 @@ const retryDelay = 2 * time.Second
 
 // exchange lends this node's copy, borrows those of others, and passes them on.
 type exchange struct {
-	team   *team.Team
-	own    *lender
-	store  *Store
-	mailed []mailedModel
+	team    *team.Team
+	own     *lender
+	store   *Store
+	mailed  []mailedModel
+	holders *Holders
 
 	fetching sync.Map // the owners whose copies are being downloaded
 
@@ -70,13 +71,13 @@ type exchange struct {
 }
 
 // Start loads the saved copies and begins to exchange copies with teammates. Call it before the cluster starts.
-func Start(s *server.Server, c Config) error {
+func Start(s *server.Server, c Config) (*Holders, error) {
 	t := s.Team
 	copies, err := Open(t.Folder, t.Log, c.HeldOut)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	e := &exchange{team: t, own: newLender(t, c), store: copies}
+	e := &exchange{team: t, own: newLender(t, c), store: copies, holders: openHolders(t)}
 	e.heard, e.sent = map[identity.ID]map[identity.ID]heardOffer{}, map[identity.ID]sentOffers{}
 	for _, p := range c.Mailed {
 		e.mailed = append(e.mailed, newMailedModel(p.owner, p.asLentModel(c.HeldOut)))
@@ -89,7 +90,10 @@ func Start(s *server.Server, c Config) error {
 	e.serveParts()
 	e.addRoutes(s)
 	e.show()
-	t.Watch(func(context.Context, *team.View) {
+	t.Watch(func(_ context.Context, v *team.View) {
+		if c.File != nil {
+			e.holders.addTeam(v)
+		}
 		e.introduceOwners()
 		e.show()
 	})
@@ -98,7 +102,7 @@ func Start(s *server.Server, c Config) error {
 		return err
 	})
 	t.FetchMissing(retryDelay, e.canFetchFrom, e.fetchFrom)
-	return nil
+	return e.holders, nil
 }
 
 // show deletes the copies that are no longer lent. It publishes the rest, and those from files (--with), in team.Facts

@@ -111,6 +111,9 @@ func (e *exchange) tell(ctx context.Context, m *team.Member) (r receipt, err err
 		return r, err
 	}
 	e.hear(m.ID, r.Offers)
+	if e.own.File == nil {
+		e.holders.remove(m.ID)
+	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.sent[m.ID] = sentOffers{offers, m.Version}

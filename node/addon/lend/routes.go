@@ -44,8 +44,8 @@ func (e *exchange) takeBack(ctx context.Context) (note string) {
 	if len(e.team.Cluster.Away()) == 0 || slices.ContainsFunc(e.team.CurrentView().Members[1:], isOnline) {
 		return ""
 	}
-	return "no teammate was online. If they have your lent model, it keeps voting there. Ask one of them to run: caucus remove " +
-		shell.Quote(e.team.Folder.Name())
+	return "no teammate was online. If they have your lent model, it keeps voting there. Ask one of them to remove you (caucus remove " +
+		shell.Quote(e.team.Folder.Name()) + ")"
 }
 
 // awaitMembers waits until all members are online, or until settleTimeout. A node that was started only to leave the team has

@@ -31,6 +31,7 @@ func (s *Store) Preview(path string, o dataset.Options) (api.Preview, error) {
 	p.Notes = append(p.Notes, noted.Notes...)
 	p.NoteDetails = noted.NoteDetails
 	p.Advice = t.Advice
+	p.NotDropped = t.NotDropped
 	counts := make([]int, len(t.Labels))
 	for _, label := range t.Y {
 		counts[label]++

@@ -1,10 +1,12 @@
 package uploads
 
 import (
+	"context"
 	"encoding/csv"
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/gin-gonic/gin"
@@ -32,6 +34,23 @@ func Start(srv *server.Server, store *Store) {
 		"Preview how Caucus parses an upload.")
 	s.Route("DELETE /files/:name", server.LocalOwner, s.deleteFile).Doc(server.TagFiles, nil, []api.Upload{},
 		"Delete an upload that is not in use.")
+	s.Feeds = append(s.Feeds, s.feed)
+}
+
+// feed sends the list to a page that may change the node. Listing a folder of images takes long, so it waits for a change.
+func (s routes) feed(c *gin.Context) server.Feed {
+	return func(ctx context.Context, send func(string, any) bool) {
+		if !s.IsLocal(c.Request) {
+			return
+		}
+		listed := int64(-1)
+		server.Repeat(ctx, server.Often, func() {
+			if now := s.store.changes.Load(); now != listed {
+				listed = now
+				send("uploads", s.store.List())
+			}
+		})
+	}
 }
 
 func (s routes) listFiles(*gin.Context) (any, error) { return s.store.List(), nil }
@@ -63,23 +82,22 @@ func (s routes) previewFile(c *gin.Context) (any, error) {
 			o.TeamLabels = append(o.TeamLabels, m.Target)
 		}
 	}
-	if o.Person = s.personFor(c.Param("name")); o.Person != "" {
-		o.Optional = []string{o.Person}
+	if s.Setup.Now != nil {
+		withSaved(&o, s.Setup.Now().Settings, c.Param("name"))
 	}
 	return s.store.Preview(path, o)
 }
 
-// personFor returns the setting "person" that the node would read an upload with. Only a column lasts for another table.
-func (s routes) personFor(upload string) string {
-	if s.Setup.Now == nil {
-		return ""
+// withSaved applies the restrictions that the node would read an upload with. The table may lack their columns.
+func withSaved(o *dataset.Options, saved api.Settings, upload string) {
+	if saved.Drop != nil {
+		o.Optional = slices.Clone(*saved.Drop)
 	}
-	saved := s.Setup.Now().Settings
 	isCurrent := saved.Data != nil && *saved.Data == upload
-	if saved.Person == nil || dataset.IsNoPersons(*saved.Person) && !isCurrent {
-		return ""
+	if saved.Person != nil && (isCurrent || !dataset.IsNoPersons(*saved.Person)) { // only a column lasts for another table
+		o.Person = *saved.Person
+		o.Optional = append(o.Optional, o.Person)
 	}
-	return *saved.Person
 }
 
 // WithBody saves the request body as a temporary file. The callback gets its path, and a model card with the team's

@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"unicode"
 
 	"caucus/cluster/machine"
@@ -34,6 +35,8 @@ type Store struct {
 	dir        string         // the folder for all new uploads
 	roamingDir string         // in the state directory; differs from dir only on Windows, where saved settings may name files in it
 	prefix     *regexp.Regexp // matches the folder part of an upload's path
+
+	changes atomic.Int64 // counts what may have changed the result of List
 
 	mu   sync.Mutex
 	used []string // paths of the files that the node uses, including files named on the command line
@@ -65,6 +68,7 @@ func (s *Store) locate(name string) string {
 func (s *Store) Use(paths ...string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.changes.Add(1)
 	s.used = slices.DeleteFunc(paths, func(path string) bool { return !filepath.IsAbs(path) })
 }
 
@@ -156,6 +160,7 @@ func (s *Store) Delete(name string) error {
 	if s.inUse(name) {
 		return api.NewProblem(http.StatusConflict, fmt.Sprintf("your node is using %s. Choose other data or another test set first", name))
 	}
+	s.changes.Add(1)
 	return os.RemoveAll(path)
 }
 
@@ -227,6 +232,7 @@ func (s *Store) withTemp(name string, r *http.Request, use func(path string) err
 
 // Put saves the request's body as an upload. If the node uses a file of that name, it picks another, such as ship-2.csv.
 func (s *Store) Put(name string, r *http.Request) (upload api.Upload, err error) {
+	defer s.changes.Add(1)
 	if err := checkName(name); err != nil {
 		return upload, err
 	}

@@ -26,7 +26,7 @@ var proseWord = regexp.MustCompile(`\S*\pL\S*`)
 
 // tabContent has, for each tab, an element that is there when the tab has loaded.
 var tabContent = map[string]string{
-	"ask": "#decided", "file": "#file-table", "test": "#ranking li, #scoreboard > :not(p.muted)", "team": "#findings > *",
+	"ask": "#decided", "file": "#file-table", "test": "#ranking li, #scoreboard > :not(p.muted)", "team": "#members table",
 	"setup": "#setup-tab > section", "recent": "#recent-tab", "privacy": "#in-short .fold",
 }
 
@@ -169,7 +169,7 @@ func TestClassroomTabsAreShortAndAccessible(t *testing.T) {
 	teacher.expectLittleProse("a trained node")
 	teacher.holds(`document.getElementById("team-hand-out-about").checkVisibility()`) // the privacy warning
 
-	teacher.press("#team-hand-out input", " ")
+	teacher.flip("#team-hand-out")
 	teacher.wait(hasFocus("#team-hand-out-invite"))
 	teacher.see("#invite-line", "caucus serve --join")
 	teacher.expectAccessibleDialog("#team-hand-out-invite") // this copies the line

@@ -17,7 +17,7 @@ func TestTeamTabComparesMembersTables(t *testing.T) {
 	}
 	p := open(t, startNodes(t, tableOf(t, csv("")), 1, tableOf(t, csv("00")))[0].WebUILink())
 	p.click("#to-team")
-	p.see("#findings .banner", "dose: 1 to 9 here, 100 to 900 at")
+	p.see("#team-notes .banner", "dose: 1 to 9 here, 100 to 900 at")
 	p.click("#team-tab summary")
 	p.see("#compared dl", "<i>a</i>")
 	p.wait(`(([own, its]) => own.right < its.left && its.width > 50 * own.width)(

@@ -108,7 +108,7 @@ func TestScoresButtonSendsRowsAndPrivacySwitchStopsIt(t *testing.T) {
 	ana.visit("privacy")
 	ana.wait(`document.querySelector("#switch-send-rows input").checked`)
 	ana.press("#switch-send-rows input", " ")
-	ana.see("#switch-send-rows-outcome", "switched off")
+	ana.see("#switch-send-rows-outcome", "Equivalent command")
 	ana.visit("test")
 	ana.wait(`document.getElementById("send-rows") && !document.getElementById("gains")`)
 }

@@ -107,7 +107,7 @@ func TestImages(t *testing.T) {
 		teacher.press("#learn", kb.Enter)
 		teacher.seeTask("predicts Survived")
 		teacher.wait(hasFocus("#data-outcome"))
-		teacher.press("#team-hand-out input", " ")
+		teacher.flip("#team-hand-out")
 		teacher.wait(hasFocus("#team-hand-out-invite"))
 		teacher.see("#invite-line", "caucus serve --join")
 		teacher.copyInvitation("#team-hand-out-invite")

@@ -55,6 +55,18 @@ func (p *page) press(element, keys string) {
 	p.keys(keys)
 }
 
+// flip turns a switch to where more leaves, and answers its question with yes.
+func (p *page) flip(name string) {
+	p.t.Helper()
+	p.press(name+" input", " ")
+	p.agree()
+}
+
+func (p *page) agree() {
+	p.t.Helper()
+	p.press("#confirm .primary", kb.Enter)
+}
+
 // arrowTo chooses a value from a list with the arrow keys.
 func (p *page) arrowTo(list, value string) {
 	p.t.Helper()

@@ -26,7 +26,7 @@ func playTableLesson(t *testing.T, teacher, ana, bo *person) {
 	teacher.pressAndChoose("#data-table", write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()))
 	teacher.wait(hasFocus("#preview-title"))
 	teacher.see("#preview-rows tbody", "Passenger 1")
-	teacher.see("#preview-stays", "stays on this machine")
+	teacher.see("#preview-stays", "sends no row")
 	teacher.arrowTo("#preview-label", "Survived")
 	teacher.see("#preview-rows th.predicted", "Survived")
 	teacher.press(`[aria-label="Use Boat"]`, " ") // the column Boat leaks who survived
@@ -42,10 +42,10 @@ func playTableLesson(t *testing.T, teacher, ana, bo *person) {
 	teacher.see("#data-notes .notes", "Name")
 	teacher.look("table-4-learnt")
 
-	teacher.press("#team-hand-out input", " ")
+	teacher.flip("#team-hand-out")
 	teacher.wait(hasFocus("#team-hand-out-invite"))
 	teacher.see("#team-hand-out-outcome code", "--hand-out")
-	teacher.wait(`!document.getElementById("data-now").textContent.includes("stays on this machine")`)
+	teacher.wait(`!document.getElementById("data-now").textContent.includes("stay on this machine")`)
 	teacher.look("table-5-handed-out")
 	teacher.copyInvitation("#team-hand-out-invite")
 
@@ -70,7 +70,7 @@ func playTableLesson(t *testing.T, teacher, ana, bo *person) {
 	teacher.look("table-8-board")
 
 	bo.openTab("#to-privacy")
-	bo.press("#switch-lend input", " ")
+	bo.flip("#switch-lend")
 	bo.see("#switch-lend-outcome code", "--lend")
 	bo.wait(hasFocus("#switch-lend input:checked"))
 	bo.see("#in-short", "members get a copy")
@@ -103,6 +103,7 @@ func TestALessonWithPicturesAndTheKeyboardAlone(t *testing.T) {
 		p.wait(hasFocus("#data-outcome"))
 	}
 	teacher.pressAndChoose("#own-test-folder", skies(t, "exam", 10, 7))
+	teacher.agree()
 	teacher.see("#test-outcome code", "--test")
 	teacher.see("#uploads", "exam")
 	teacher.look("pictures-2-test")
@@ -112,7 +113,7 @@ func TestALessonWithPicturesAndTheKeyboardAlone(t *testing.T) {
 		student.join("#team-join", name)
 		student.see("#team-outcome", "You are in the team")
 		student.see("#team-self", name)
-		student.see("#data-now", "stays on this machine")
+		student.see("#data-now", "stay on this machine")
 	}
 	ana.see("#model-place", "of 3")
 	ana.look("pictures-3-joined")
@@ -138,7 +139,7 @@ func (p *person) copyInvitation(button string) {
 	p.t.Helper()
 	p.press(button, kb.Enter)
 	p.see("#invite-line button", "Copied")
-	p.press("#invitation form button", kb.Enter)
+	p.press("#invite-close", kb.Enter)
 }
 
 // join pastes the line that was copied.

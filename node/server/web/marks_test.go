@@ -21,21 +21,21 @@ func TestNewCompetitionKeepsOldScoresDownloadable(t *testing.T) {
 	teacher.press("#learn", kb.Enter)
 	teacher.seeTask("predicts Survived")
 	teacher.wait(hasFocus("#data-outcome"))
-	teacher.press("#team-hand-out input", " ")
+	teacher.flip("#team-hand-out")
 	teacher.wait(hasFocus("#team-hand-out-invite"))
 
 	teacher.press("#data-other", kb.Enter)
 	teacher.pressAndChoose("#data-table", write(t, filepath.Join(t.TempDir(), "more.csv"), passengers()+"Late,0,3,male,33,9.50,none,S\n"))
 	teacher.wait(hasFocus("#preview-title"))
 	teacher.see("#preview-rows th.predicted", "Survived")
-	teacher.see("#preview-stays", "You hand out this table")
+	teacher.see("#preview-stays", "Members get the ticked columns of this table")
 	teacher.look("hand-out-another-file")
 	teacher.press("#learn", kb.Enter)
 	teacher.see("#data-notes", "gets 211 rows")
-	for _, state := range []string{"off", "on"} {
-		teacher.press("#team-hand-out input", " ")
-		teacher.see("#team-hand-out-outcome", "is switched "+state)
-	}
+	teacher.press("#team-hand-out input", " ")
+	teacher.see("#team-hand-out-outcome", "Equivalent command")
+	teacher.flip("#team-hand-out")
+	teacher.wait(hasFocus("#team-hand-out-invite"))
 
 	teacher.press("#new-contest", kb.Enter)
 	teacher.see("#confirm", "Members may have seen 90 of these")

@@ -32,9 +32,9 @@ func TestTheTeamIsOneTableWithAbsentMembers(t *testing.T) {
 	p.press("#members tr:last-child .opener", kb.Enter)
 	p.see(".member-details", "Last seen")
 	p.press(".member-details button", kb.Enter)
-	p.see("#removal", "new join link")
+	p.see("#confirm", "new join link")
 	p.holds(`!document.getElementById("keep-offline")`) // nobody else is offline
-	p.press("#removal .primary", kb.Enter)
+	p.press("#confirm .primary", kb.Enter)
 	p.see("#members-online", "2 of 2 online")
 	p.clean()
 }

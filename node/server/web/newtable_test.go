@@ -29,7 +29,7 @@ func TestHandedOutTableAndItsCorrectionReachMember(t *testing.T) {
 	teacher.press("#confirm .primary", kb.Enter) // ana has the flowers
 	teacher.seeTask("predicts Survived")
 	teacher.wait(hasFocus("#data-outcome"))
-	teacher.press("#team-hand-out input", " ")
+	teacher.flip("#team-hand-out")
 	ana.seeTask("ana predicts Survived")
 	ana.see("#data-outcome", "has arrived")
 
@@ -60,7 +60,7 @@ func TestHandedOutTableAndItsCorrectionReachMember(t *testing.T) {
 	ana.wait(`!document.getElementById("tries").textContent.includes("best")`)
 	ana.look("new-table")
 	ana.press("#take-table", kb.Enter)
-	ana.wait(`document.getElementById("new-table")?.hidden`)
+	ana.wait(`!document.getElementById("new-table")`)
 	ana.see("#model-place", "of 2")
 	ana.see("#try-2 td:nth-child(4)", "%")
 	ana.press("#back-1", kb.Enter)

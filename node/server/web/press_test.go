@@ -175,7 +175,7 @@ func TestResultsOfFilesAreOutdatedByAnotherModel(t *testing.T) {
 	ana.holds(`!document.querySelector("#file-outdated, #test-outdated")`)
 	ana.click("#to-privacy")
 	ana.click("#switch-members-only input") // this restarts the node with the same model
-	ana.see("#switch-members-only-outcome", "switched on")
+	ana.see("#switch-members-only-outcome", "Equivalent command")
 	ana.click("#to-setup")
 	ana.wait(`!document.querySelector("#file-outdated, #test-outdated")`)
 	ana.pick("#kind", "tree")
@@ -202,7 +202,7 @@ func TestOpenPagesFollowChangesFromAnotherWindow(t *testing.T) {
 	ana.dropOn("#welcome", write(t, t.TempDir()+"/ship.csv", passengers()))
 	ana.wait(hasFocus("#preview-title"))
 	change(`{data: "ship.csv", label: "Survived", drop: ["Name"]}`)
-	ana.wait(`document.getElementById("preview").hidden`)
+	ana.see("#preview-rows th.dropped", "Name")
 	guest.see("#fields", "Age")
 	guest.see("#decided", "Survived")
 

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/chromedp/chromedp/kb"
+
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
@@ -59,13 +61,13 @@ func TestPrivacyReportAndUndoingLabels(t *testing.T) {
 	p.holds(`!document.getElementById("sheet").textContent.includes("Quill")`)
 	p.click("#undo-labels")
 	p.see("#sheet", "You have 0.")
-	p.wait(`!document.getElementById("clear-labels").checkVisibility()`)
+	p.wait(`!document.getElementById("clear-labels")`)
 	p.click("#to-ask")
 	p.click("#truth button:last-child")
 	p.wait(`document.querySelector('#truth button:last-child[aria-pressed="true"]')`)
 	p.click("#to-privacy")
-	p.eval("window.confirm = () => true")
 	p.click("#clear-labels")
+	p.agree()
 	p.see("#labels-changed", "0 rows")
 	p.clean()
 }
@@ -84,14 +86,14 @@ func TestEqualRowsAreLabelledApartAndSharedAfterAQuestion(t *testing.T) {
 	p.click("#to-privacy")
 	p.see("#labels-changed", "You have labelled 3 rows.")
 
-	p.eval("window.confirm = (question) => { window.asked = question; return false }")
 	p.click("#share-labels")
-	p.wait(`window.asked?.includes("3 rows that you have labelled, with the targets")`)
+	p.see("#confirm", "3 rows that you have labelled, with the targets")
+	p.keys(kb.Escape)
 	p.holds(`!document.getElementById("labels-changed").textContent.includes("can fetch")`)
-	p.eval("window.confirm = () => true")
 	p.click("#share-labels")
+	p.agree()
 	p.see("#labels-changed", "Members can fetch 3 rows with the targets.")
-	p.wait(`!document.getElementById("share-labels").checkVisibility()`)
+	p.wait(`!document.getElementById("share-labels")`)
 	p.clean()
 }
 
@@ -111,9 +113,9 @@ func TestSharingWithheldLabels(t *testing.T) {
 	p.ready()
 	p.click("#to-privacy")
 	p.see("#labels-changed", "withholds 1 row")
-	p.eval("window.confirm = () => true")
 	p.click("#share-labels")
-	p.wait(`!document.getElementById("share-labels").checkVisibility()`)
+	p.agree()
+	p.wait(`!document.getElementById("share-labels")`)
 	p.see("#in-short", "labelled rows (now 1)")
 	p.clean()
 }

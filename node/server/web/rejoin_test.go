@@ -21,7 +21,7 @@ func TestARemovedTeacherIsToldHowToRejoin(t *testing.T) {
 	teacher.seeTask("predicts Survived")
 	teacher.wait(hasFocus("#data-outcome"))
 	teacher.press("#team-admin", " ") // without an administrator, any member can remove her
-	teacher.press("#team-hand-out input", " ")
+	teacher.flip("#team-hand-out")
 	teacher.wait(hasFocus("#team-hand-out-invite"))
 	teacher.copyInvitation("#invite")
 	ana.join("#welcome-join", "ana")
@@ -43,7 +43,7 @@ func TestARemovedTeacherIsToldHowToRejoin(t *testing.T) {
 		return "";
 	})()`)
 	teacher.click("#to-team")
-	teacher.wait(`!document.getElementById("link-outdated").hidden`)
+	teacher.wait(`document.getElementById("link-outdated")`)
 	teacher.holds(`!document.body.innerText.includes("No problems found")`)
 	teacher.look("removed-teacher")
 	ana.see("#removals", "ana removed ")
@@ -54,6 +54,6 @@ func TestARemovedTeacherIsToldHowToRejoin(t *testing.T) {
 	teacher.wait(hasFocus("#join-line"))
 	teacher.pasteHere()
 	teacher.keys(kb.Enter)
-	teacher.wait(`document.getElementById("link-outdated").hidden`)
+	teacher.wait(`!document.getElementById("link-outdated")`)
 	ana.wait(members + ` === 2 && ` + buttons + ` === 0`)
 }

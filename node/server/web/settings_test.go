@@ -21,6 +21,8 @@ func TestInvitationDropAppliesAndSettingsSurviveRestart(t *testing.T) {
 	bo.keys(`--drop +sex,Absent `)
 	bo.pasteHere()
 	bo.keys(kb.Tab + "bo" + kb.Enter)
+	bo.see("#confirm", "These columns are dropped, so your model is trained without them: sex, Absent.")
+	bo.agree()
 	bo.see("#data-outcome", "You are in the team")
 	bo.pressAndChoose("#data-table", table)
 	bo.wait(hasFocus("#preview-title"))

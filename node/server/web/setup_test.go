@@ -40,14 +40,14 @@ func TestDroppedFilesBecomeTrainingOrTestData(t *testing.T) {
 
 	p.wait(hasFocus("#data-outcome"))
 	p.dropOn("#my-test", write(t, filepath.Join(t.TempDir(), "exam.csv"), table))
-	p.see("#confirm", "Make exam.csv the hidden test? Its rows or images go to the members.")
+	p.see("#confirm", "Make exam.csv the hidden test?Its rows or images go to the members.")
 	p.holds(`!document.getElementById("test-now").textContent.includes("exam.csv")`)
 	p.click("#confirm .primary")
 	p.see("#test-now", "exam.csv")
 	p.see("#data-now", "100% #1 ship.csv")
 	p.see("#uploads li:last-child", "kB")
 	p.press(`[aria-label="Delete pictures"]`, kb.Enter)
-	p.see("#uploads-outcome", "pictures is deleted")
+	p.see("#data-outcome", "pictures is deleted")
 	p.wait(`((ids) => new Set(ids).size === ids.length)(Array.from(document.querySelectorAll("[id]"), ({id}) => id))`)
 	p.wait(`document.querySelectorAll("#uploads li").length === 3 && document.querySelectorAll("#uploads button").length === 2`)
 }
@@ -71,7 +71,7 @@ func TestARefusedChangeSaysWhyAndChangesNothing(t *testing.T) {
 	p.look("refused-2-table")
 
 	p.openTab("#to-privacy")
-	p.press("#switch-hand-out input", " ")
+	p.flip("#switch-hand-out")
 	p.see("#switch-hand-out-outcome .bad", "table of your own")
 	p.wait(hasFocus("#switch-hand-out input:not(:checked)"))
 	p.look("refused-3-switch")
@@ -110,7 +110,7 @@ func TestAnotherTableAsksFirstAndIsNotHandedOut(t *testing.T) {
 	teacher.dropOn("#welcome", write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()))
 	teacher.click("#learn")
 	teacher.seeTask("predicts Survived")
-	teacher.click("#team-hand-out input")
+	teacher.flip("#team-hand-out")
 	teacher.wait(hasFocus("#team-hand-out-invite"))
 	teacher.see("#invite-line", "caucus serve --join") // the line for a class comes a moment later, and resets "Copied"
 	teacher.copyInvitation("#team-hand-out-invite")
@@ -118,7 +118,7 @@ func TestAnotherTableAsksFirstAndIsNotHandedOut(t *testing.T) {
 	teacher.wait(`document.querySelectorAll("#members tbody tr").length === 2`)
 
 	teacher.dropOn("#my-data", write(t, filepath.Join(t.TempDir(), "secret.csv"), "pay,kind\n"+strings.Repeat("1,low\n2,low\n8,high\n9,high\n", 10)))
-	teacher.see("#preview-stays", "stays on this machine")
+	teacher.see("#preview-stays", "sends no row")
 	teacher.press("#learn", kb.Enter)
 	teacher.see("#confirm", "ana")
 	teacher.look("refused-4-question")
@@ -129,7 +129,7 @@ func TestAnotherTableAsksFirstAndIsNotHandedOut(t *testing.T) {
 	teacher.keys(kb.Enter)
 	teacher.press("#confirm .primary", kb.Enter)
 	teacher.seeTask("predicts kind")
-	teacher.see("#data-now", "stays on this machine")
+	teacher.see("#data-now", "No rows leave now. Earlier ones went to ana")
 	teacher.wait(`!document.querySelector("#switch-hand-out input").checked`)
 }
 
@@ -137,7 +137,7 @@ func TestANodeThatCannotBeChangedSaysWhy(t *testing.T) {
 	p := open(t, startNodes(t, dataset.Iris(), 1)[0].WebUILink())
 	p.click("#to-setup")
 	p.see("#setup-tab", "Another program started this node")
-	p.wait(`document.getElementById("welcome").hidden && document.getElementById("switches").hidden`)
+	p.wait(`document.getElementById("in-short") && !document.querySelector("#welcome, #switches")`)
 	p.clean()
 }
 
@@ -226,7 +226,7 @@ func TestPrivacyTogglesReflectCurrentSettings(t *testing.T) {
 	p := newPerson(t)
 	p.ready()
 	p.openTab("#to-privacy")
-	p.see("#tunnel-closed", "The tunnel is not open")
+	p.see("#switch-tunnel-state", "The tunnel is not open")
 
 	p.eval(`void import("./store/api.js").then(({ patch }) => patch("/settings", { "members-only": true }))`) // simulate a change from another window
 	p.wait(`document.querySelector("#switch-members-only input").checked`)

@@ -15,7 +15,7 @@ func TestALessonOfTriesWithTheKeyboardAlone(t *testing.T) {
 	teacher.learnPassengers("Survived")
 	teacher.see("#model-about", "To train without Boat, open") // the column Boat
 	teacher.see("#model-now .warn", "Suspected leakage: with only Boat")
-	teacher.press("#team-hand-out input", " ")
+	teacher.flip("#team-hand-out")
 	teacher.wait(hasFocus("#team-hand-out-invite"))
 	teacher.press("#team-name-field", "teacher"+kb.Enter)
 	teacher.see("#team-self", "teacher")

@@ -24,7 +24,7 @@ func TestJoiningWithoutDataShowsTeamsTargetAndFeatures(t *testing.T) {
 	p.click("#welcome-join")
 	p.enter("#join-line", team.JoinLink()+kb.Enter)
 	p.see("#data-outcome", "still trained on Iris")
-	const banner = "#team-task:not([hidden])"
+	const banner = "#team-task"
 	p.see(banner, "your team predicts price")
 
 	startNode(t, member(t, dataset.Iris(), 0), []*node.Node{team}) // a second newcomer does not make it an Iris team
@@ -39,7 +39,7 @@ func TestJoiningWithoutDataShowsTeamsTargetAndFeatures(t *testing.T) {
 	p.press("#learn", kb.Enter)
 	p.seeTask("predicts price")
 	p.see("#node", "Team of 4")
-	p.wait(`document.getElementById("team-task").hidden`)
+	p.wait(`!document.getElementById("team-task")`)
 }
 
 func TestTeamTargetDoesNotOverrideDrop(t *testing.T) {
@@ -48,7 +48,7 @@ func TestTeamTargetDoesNotOverrideDrop(t *testing.T) {
 	p.click("#welcome-join")
 	p.enter("#join-line", "caucus serve --drop +price --join "+team.JoinLink()+kb.Enter)
 	p.see("#data-outcome", "still trained on Iris")
-	p.see("#team-task:not([hidden])", "your team predicts price")
+	p.see("#team-task", "your team predicts price")
 	p.dropOn("#my-data", write(t, filepath.Join(t.TempDir(), "houses.csv"), "area,price,kind\n"+strings.Repeat("50,100,flat\n90,200,house\n", 20)))
 	p.wait(hasFocus("#preview-title"))
 	p.see("#preview-rows th.dropped", "price")

@@ -67,7 +67,7 @@ func TestTheTeamTabSaysWhoMustUpdate(t *testing.T) {
 
 	ana.openTab("#to-team")
 	for _, name := range []string{"bo", "cy"} {
-		ana.see("#incompatible", name+" has Caucus "+program.Previous+", and this node has "+caucus.Version+". "+name+" must update")
+		ana.see("#team-notes", name+" has Caucus "+program.Previous+", and this node has "+caucus.Version+". "+name+" must update")
 	}
 	ana.wait(`[...document.querySelectorAll("#members .state")].map((s) => s.textContent).join() === "online,must update,must update"`)
 	ana.see("#network", "must update")
@@ -78,9 +78,9 @@ func TestTheTeamTabSaysWhoMustUpdate(t *testing.T) {
 
 	const outOfReach = "does not reach members with an incompatible version: bo."
 	ana.press(".member-details button", kb.Enter)
-	ana.see("#removal", outOfReach)
+	ana.see("#confirm", outOfReach)
 	ana.look("must-update-removal")
-	ana.press("#removal .primary", kb.Enter)
-	ana.see("#removed", outOfReach)
+	ana.press("#confirm .primary", kb.Enter)
+	ana.see("#members-outcome", outOfReach)
 	ana.clean()
 }

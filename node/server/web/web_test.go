@@ -44,8 +44,8 @@ func TestOwnerPredictsLabelsAndRemovesMember(t *testing.T) {
 	p.click("#to-team")
 	p.eval(`document.querySelector("#members tbody tr:last-child").click()`) // find and click in one step: a member update replaces the row
 	p.eval(`document.querySelector(".member-details button").click()`)
-	p.click("#removal .primary")
-	p.see("#removed", "is removed")
+	p.click("#confirm .primary")
+	p.see("#members-outcome", "is removed")
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 2`)
 	p.clean()
 

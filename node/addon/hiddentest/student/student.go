@@ -1,4 +1,4 @@
-// Package student serves a member that trains on a handed-out table: that table, and the models tried on it so far.
+// Package student shows a member the handed-out table that it trains on.
 //
 // It reads only the table that this node was given, so it can never show a hidden row, not even on the teacher's node.
 package student
@@ -18,15 +18,13 @@ import (
 	"caucus/node/server"
 )
 
-// Config describes the node's table and model. If Taken is nil, the node is no student's, and the rest is ignored.
+// Config describes the node's table. If Taken is nil, the node is no student's, and the rest is ignored.
 type Config struct {
-	Taken  *hiddentest.HandOut
-	Table  *dataset.Dataset  // Taken, as the model has read it
-	Params map[string]string // the model's hyperparameters, as typed
-	Gate   *hiddentest.Gate  // opens when the node's settings are saved
+	Taken *hiddentest.HandOut
+	Table *dataset.Dataset // Taken, as the model has read it
 }
 
-// Start registers the routes, and adds the node's model to its submissions.
+// Start registers the routes.
 func Start(s *server.Server, c Config) {
 	if c.Table == nil {
 		c.Taken = nil
@@ -35,8 +33,6 @@ func Start(s *server.Server, c Config) {
 		"The first rows of the table that was handed out to this node.")
 	s.Route("GET /table.csv", server.LocalOwner, c.file).Doc(server.TagFiles, nil, server.File{"text/csv"},
 		"Download that table as CSV, with spreadsheet formulas escaped.")
-	s.Route("GET /tries", server.Owner, startSubmissions(s.Team, c).serve).Doc(server.TagScores, nil, []api.Try{},
-		"This node's submissions: the models that it has trained on that table, oldest first, with their scores.")
 }
 
 func noTable() error {

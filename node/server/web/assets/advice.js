@@ -83,8 +83,8 @@ export const sentences = {
 const hintedFlags = "admin answers as data drop for groups hand-out here ignore join label lend members-only model name " +
   "new-contest params person probabilities send-rows sheet test threshold trust tunnel weights with";
 
-/** flagHint matches a flag in parentheses. It names the flags, since a class may be called "negative (--ve)". */
-const flagHint = new RegExp(` \\(--(?:${hintedFlags.replaceAll(" ", "|")})\\b[^()]{0,500}\\)`, "g");
+/** flagHint matches a flag or a command in parentheses. It names the flags, since a class may be called "negative (--ve)". */
+const flagHint = new RegExp(` \\((?:--(?:${hintedFlags.replaceAll(" ", "|")})|caucus remove)\\b[^()]{0,500}\\)`, "g");
 
 /** @type {Map<string, string>} the web UI's sentence, by the terminal's sentence that it replaces */
 const replacements = new Map();
@@ -121,7 +121,7 @@ export function wordNote(note, detail) {
  * @param {string} message
  */
 export function forPage(message) {
-  if (!message.includes("--")) return message;
+  if (!/--|\(caucus /.test(message)) return message;
   const longestFirst = [...replacements].sort(([a], [b]) => b.length - a.length); // "--drop a,b" contains "--drop a"
   const reworded = longestFirst.reduce((text, [from, to]) => text.split(`${from}.`).join(from).split(from).join(to), message);
   return reworded.replace(flagHint, "");

@@ -1,5 +1,5 @@
 // Saving the leaderboard, or the scoreboard, as a file.
-import { download } from "./store/api.js";
+import { save } from "./store/api.js";
 import { byId, el, fill } from "./ui/dom.js";
 import { sentence } from "./ui/format.js";
 
@@ -8,18 +8,17 @@ import { sentence } from "./ui/format.js";
  * @param {HTMLElement} button
  * @param {string} path of the route
  * @param {string} name of the file
- * @param {string} [problems] the id of the element for them
  */
-export function saveOnClick(button, path, name, problems = "not-saved") {
+export function saveOnClick(button, path, name) {
   const text = button.textContent;
   button.onclick = async () => {
     if (button.textContent !== text) return; // it is at work
     button.textContent = "Saving\u2026";
-    fill(problems);
+    fill("not-saved");
     try {
-      el("a", { download: name, href: URL.createObjectURL(await download(path)) }).click();
+      await save(path, name);
     } catch (problem) {
-      fill(problems, el("p", { class: "banner bad" }, `Nothing was saved. ${sentence(/** @type {Error} */ (problem).message)}`));
+      fill("not-saved", el("p", { class: "banner bad" }, `Nothing was saved. ${sentence(/** @type {Error} */ (problem).message)}`));
     }
     button.textContent = text;
   };

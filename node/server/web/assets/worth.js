@@ -1,7 +1,7 @@
 // The top of the tab "Scores": whether the team beats this node's model, and the one thing to do about it.
 import { sentences } from "./advice.js";
-import { clearOutcome } from "./outcome.js";
-import { change, watchSetup } from "./settings.js";
+import { change } from "./store/settings.js";
+import { watchParts } from "./store/store.js";
 import { el, fill } from "./ui/dom.js";
 import { sentence } from "./ui/format.js";
 import { prose } from "./ui/widgets.js";
@@ -23,13 +23,12 @@ const answers = { better: "Yes.", worse: "No.", unknown: "Not clear.", measuring
 
 const sendElsewhere = "To score teammates on your rows, let this node send them. This page cannot change its settings.";
 
-/** @type {import("./settings.js").Setup | undefined} it stays undefined if this page cannot change the node */
+/** @type {import("./store/types.js").Setup | undefined} */
 let setup;
 /** @type {Advice | undefined} */
 let advice; // on teammates without a score
 
-watchSetup((now) => {
-  if (setup?.settings["send-rows"] && !now.settings["send-rows"]) clearOutcome("send-rows-outcome");
+watchParts(["setup"], ({ setup: now }) => {
   if (now.settings["send-rows"] && setup && !setup.settings["send-rows"]) dropSendAdvice();
   setup = now;
   showAction();
@@ -77,8 +76,8 @@ function showAction() {
     fill("action");
   } else if (advice.code === "ask_to_lend") {
     fill("action", el("p", null, sentences.ask_to_lend({})));
-  } else if (!setup) {
-    fill("action", el("p", { class: "without-switches" }, sendElsewhere));
+  } else if (!setup?.values) {
+    fill("action", setup && el("p", null, sendElsewhere));
   } else {
     fill("action",
       el("button", { id: "send-rows", class: "primary", "aria-describedby": "send-rows-about", onclick: sendRows },
@@ -88,7 +87,6 @@ function showAction() {
 }
 
 async function sendRows() {
-  const outcome = "send-rows-outcome";
   const text = `\u201cSend my rows\u201d is switched on. ${sentences.stop_sending({})}`;
-  if (await change({ "send-rows": true }, outcome, () => ({ outcome, text }))) dropSendAdvice();
+  if (await change({ "send-rows": true }, "send-rows-outcome", { done: () => ({ text }) })) dropSendAdvice();
 }

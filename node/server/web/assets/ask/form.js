@@ -1,15 +1,19 @@
 // The form: one field for each feature of the node's model, and for those that only teammates use.
-import { aboutModel } from "../facts.js";
 import { keepHere } from "../store/connection.js";
+import { Fetched } from "../store/fetched.js";
 import { recipients } from "../store/press.js";
 import { predictsImages, redraw, store } from "../store/store.js";
 import { byId, el } from "../ui/dom.js";
+import { aboutModel } from "../ui/facts.js";
 import { readings } from "../ui/numberfield.js";
 import { fieldOf } from "../ui/render.js";
 import { hasRange, hasTime, isList, layout, random, typical, write } from "./columns.js";
 import { input, isNumeric, isUnclear, shownColumns, textOf, type } from "./input.js";
 import { photoBox } from "./photo.js";
 import { predictInput } from "./prediction.js";
+
+/** @type {Fetched<import("../store/types.js").Card>} with rare categories; a guest never gets it */
+const ownCard = new Fetched("/card");
 
 /** @typedef {import("./columns.js").Column} Column */
 
@@ -108,7 +112,7 @@ function textView(column, common) {
     return el("input", { ...attributes, type: "text", autocomplete: "off", inputmode: hasNoMinus ? "decimal" : "text" });
   }
   // The owner may choose rare categories, too. The rows that the page makes up never have them.
-  const words = store.ownCard?.columns.find(({ name }) => name === column.name)?.values ?? [];
+  const words = ownCard.get()?.columns.find(({ name }) => name === column.name)?.values ?? [];
   const options = [...new Set([...column.values ?? [], ...words])].map((value) => el("option", { value }, value));
   const list = `words-${common.id}`;
   return [el("input", { ...attributes, type: "text", list }), el("datalist", { id: list }, options)];

@@ -7,9 +7,9 @@ import { FileChoice } from "../ui/filechoice.js";
 import { rowCount, sentence } from "../ui/format.js";
 import { hintsIn, notesOf, warningsIn } from "../ui/notes.js";
 import { render } from "../ui/render.js";
+import { dropped } from "../ui/upload.js";
 import { Whose } from "../ui/whose.js";
 import { banner, bar, prose } from "../ui/widgets.js";
-import { dropped } from "../upload.js";
 import { Job } from "./job.js";
 import { predictionTable } from "./predictions.js";
 

@@ -1,7 +1,7 @@
 // The part of the tab "Scores" that scores the members on a file with true labels.
 import { scoreboard } from "../scoreboard.js";
 import { openTab } from "../shell/tabs.js";
-import { unfold } from "../steps.js";
+import { unfold } from "../ui/folds.js";
 import { call, messageOf } from "../store/api.js";
 import { changeSince, press, recipients } from "../store/press.js";
 import { hasCard, isAlone, redraw, store, watch } from "../store/store.js";
@@ -10,7 +10,7 @@ import { FileChoice } from "../ui/filechoice.js";
 import { sentence } from "../ui/format.js";
 import { fieldOf, render } from "../ui/render.js";
 import { Whose } from "../ui/whose.js";
-import { dropped } from "../upload.js";
+import { dropped } from "../ui/upload.js";
 import { errorCharts } from "./confusion.js";
 
 /**

@@ -1,5 +1,5 @@
 // Files that are dropped on the page. Where they go depends on what it shows, so they wait until it has loaded.
-import { hasCard, store, watch } from "../store/store.js";
+import { hasCard, store, until } from "../store/store.js";
 
 /**
  * A Drop is what was dropped. The browser tells this only during the event, so it is a copy.
@@ -13,9 +13,6 @@ import { hasCard, store, watch } from "../store/store.js";
 /** @param {string} name of a file */
 export const isMail = (name) => /\.caucus$/i.test(name);
 
-/** pageShown is fulfilled when the page shows the node, with the owner's settings. */
-export const pageShown = new Promise((done) => watch(() => hasCard() && (store.setup || !store.isOwner) && done(undefined)));
-
 /**
  * watchDrops offers each drop to some parts of the page, in their order.
  * @param {Taker[]} takers
@@ -28,7 +25,7 @@ export function watchDrops(takers) {
     event.preventDefault();
     const { files, items } = event.dataTransfer;
     const drop = { files: [...files], entries: [...items].flatMap((item) => item.webkitGetAsEntry() ?? []) };
-    await pageShown;
+    await until(() => hasCard() && (store.setup && store.sharing || !store.isOwner));
     await new Promise((done) => setTimeout(done)); // until the views have run
     takers.some((take) => take(drop));
   });

@@ -1,15 +1,14 @@
 // What surrounds the tabs: the title, the line below the logo, and the state of the connection.
-import { hasCard, isAlone, predictsImages, store, watch, watchParts } from "../store/store.js";
-import { byId, el } from "../ui/dom.js";
+import { hasCard, isAlone, store, watch, watchParts } from "../store/store.js";
+import { byId, dialogOf, el, showDialog } from "../ui/dom.js";
 import { render } from "../ui/render.js";
 
 export function startFrame() {
   watch(drawFrame);
   let wasLocked = false;
   watchParts(["connection"], ({ connection }) => {
-    const login = /** @type {HTMLDialogElement} */ (byId("login"));
-    if (connection === "locked" && byId("join").hidden && !login.open) login.showModal();
-    if (connection === "online" && wasLocked) login.close();
+    if (connection === "locked" && byId("join").hidden) showDialog("login");
+    if (connection === "online" && wasLocked) dialogOf("login").close();
     wasLocked = connection === "locked";
   });
 }
@@ -17,7 +16,7 @@ export function startFrame() {
 function drawFrame() {
   const { card, connection, isOwner } = store;
   const isLocked = connection === "locked";
-  const states = { guest: !isOwner, locked: isLocked, loading: !hasCard() && !isLocked, alone: isAlone(), "of-pictures": predictsImages() };
+  const states = { guest: !isOwner, locked: isLocked, loading: !hasCard() && !isLocked, alone: isAlone() };
   for (const [name, isOn] of Object.entries(states)) document.body.classList.toggle(name, isOn);
   document.title = hasCard() ? `${card.name} \u2013 Caucus` : "Caucus";
   render("node", isLocked ? "Members only" : hasCard() && teamLine());

@@ -1,5 +1,5 @@
 // The tabs. The URL names the open one, so Back and reload work.
-import { predictsImages, store, update, watch } from "../store/store.js";
+import { changeCount, predictsImages, store, update, watch } from "../store/store.js";
 import { byId } from "../ui/dom.js";
 
 /** @type {Record<string, string>} the URL's fragment for each tab, by the stem of its ids */
@@ -36,6 +36,19 @@ export function whenShown(tab, callback) {
     const isNews = openTab() === tab && !wasOpen;
     wasOpen = openTab() === tab;
     if (isNews) callback();
+  });
+}
+
+/**
+ * watchTab runs a tab's view after each change. While the tab is closed, typing in another one does not count.
+ * @param {string} tab
+ * @param {() => void} view
+ */
+export function watchTab(tab, view) {
+  let drawn = -1;
+  watch(() => {
+    if (openTab() === tab || drawn !== changeCount()) view();
+    drawn = changeCount();
   });
 }
 

@@ -6,7 +6,7 @@ const noAnswer = "This node is not responding. Is it still running?";
 const silence = 40_000; // ms; the node sends something every 15 s
 
 /** A Refusal is a reply with an error status. */
-export class Refusal extends Error {
+class Refusal extends Error {
   /**
    * @param {number} status
    * @param {{error?: string} | null} problem
@@ -69,10 +69,14 @@ function ask(path, body, accept, signal) {
 export const call = async (path, body, signal) => learnAdvice(await (await ask(path, body, "application/json", signal)).json());
 
 /**
- * download asks for a file. A link could not send the password.
+ * save downloads a file. A link could not send the password.
  * @param {string} path
+ * @param {string} name
  */
-export const download = async (path) => (await ask(path, undefined, "*/*")).blob();
+export async function save(path, name) {
+  const href = URL.createObjectURL(await (await ask(path, undefined, "*/*")).blob());
+  Object.assign(document.createElement("a"), { download: name, href }).click();
+}
 
 /**
  * patch changes something, and returns the JSON of the reply.

@@ -3,7 +3,10 @@ import { call, forgetPassword, hasPassword, keepPassword, listen, statusOf, unti
 import { hasCard, store, update } from "./store.js";
 
 /** @type {Record<string, keyof typeof store>} the part of the store that each event has */
-const parts = { card: "card", board: "board", members: "team", weights: "weights", rounds: "rounds", labels: "labels" };
+const parts = {
+  card: "card", board: "board", members: "team", weights: "weights", rounds: "rounds", labels: "labels",
+  settings: "setup", sharing: "sharing", tries: "tries", uploads: "uploads",
+};
 
 const grace = 5000; // ms; a node with new settings is back sooner
 
@@ -90,12 +93,8 @@ async function readEvents(path, onEvent) {
 
 /** @param {() => void} onEvent */
 async function followAsOwner(onEvent) {
-  const load = () => loadSettings().catch(console.error); // the stream has failed too, so this is tried again
-  const isLoading = !store.setup;
-  if (isLoading) load();
   await readEvents("/events", (isFirst) => {
     if (isFirst) update({ connections: (store.connections ?? 0) + 1 });
-    if (isFirst && !isLoading) load(); // new settings restart the node, which ends the stream
     onEvent();
   });
   return false;
@@ -109,16 +108,4 @@ async function followAsGuest(onEvent) {
   let names = await readEvents("/events/public", onEvent);
   if (names.size === 0) names = await readEvents("/events/public?follow=false", onEvent); // a proxy holds the stream back
   return names.has("end");
-}
-
-let loads = 0;
-let newestLoad = 0; // the last of these that has been answered
-
-/** loadSettings asks the node for its settings, its uploads and its unredacted card. */
-export async function loadSettings() {
-  const mine = ++loads;
-  const [setup, ownCard] = await Promise.all([call("/settings"), call("/card")]);
-  const uploads = setup.fixed ? [] : await call("/files") ?? [];
-  newestLoad = Math.max(newestLoad, mine);
-  if (mine === newestLoad) update({ setup: { ...setup, progress: undefined }, uploads, ownCard });
 }

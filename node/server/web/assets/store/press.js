@@ -12,7 +12,7 @@ import { store } from "./store.js";
 const staysHere = () => store.keepsHere || !store.card.recipients;
 
 /** recipients says who would get an input now. It belongs beside each button that sends one. */
-export const recipients = () => (staysHere() ? "Your input stays on this node." : store.card.recipients);
+export const recipients = () => (staysHere() ? store.card.no_recipients : store.card.recipients);
 
 /**
  * press begins a request. If the page has named no recipient, a member that has just joined gets nothing.

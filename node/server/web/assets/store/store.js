@@ -17,9 +17,10 @@
  * @property {import("./types.js").Weights} [weights]
  * @property {import("./types.js").Round[]} [rounds]
  * @property {import("./types.js").Labels} [labels]
- * @property {import("../settings.js").Setup} [setup]
- * @property {import("../settings.js").Upload[]} [uploads]
- * @property {import("./types.js").Card} [ownCard] with rare categories and exact ranges
+ * @property {import("./types.js").Setup} [setup]
+ * @property {import("./types.js").Sharing} [sharing]
+ * @property {import("./types.js").Try[]} [tries]
+ * @property {import("./types.js").Upload[]} [uploads] only on the node's own machine
  */
 
 /** @type {Store} */
@@ -34,10 +35,14 @@ const state = {
 /** @type {Readonly<Store>} */
 export const store = state;
 
-/** @type {(() => void)[]} */
-const views = [];
+/** @type {Set<() => void>} */
+const views = new Set();
 /** @type {Set<() => void>} */
 const due = new Set();
+let changes = 0;
+
+/** changeCount grows with each change of the store. */
+export const changeCount = () => changes;
 
 /**
  * update changes the store. A part with equal content keeps its identity, so === tells whether it has changed.
@@ -47,12 +52,22 @@ export function update(news) {
   const keys = /** @type {(keyof Store)[]} */ (Object.keys(news));
   for (const key of keys.filter((part) => JSON.stringify(news[part]) !== JSON.stringify(state[part]))) {
     Object.assign(state, { [key]: news[key] });
+    changes++;
     redraw();
   }
 }
 
 /** redraw runs all views, as soon as the calling code is done. A tab calls it when its form has changed. */
 export const redraw = () => views.forEach(schedule);
+
+/**
+ * afterDrawing runs all views, and then calls back. That is the time to move the focus.
+ * @param {() => void} callback
+ */
+export function afterDrawing(callback) {
+  redraw();
+  queueMicrotask(callback);
+}
 
 /** @param {() => void} view */
 function schedule(view) {
@@ -69,9 +84,22 @@ function schedule(view) {
  * @param {() => void} view
  */
 export function watch(view) {
-  views.push(view);
+  views.add(view);
   schedule(view);
 }
+
+/**
+ * until waits for a condition on the store.
+ * @param {() => unknown} condition
+ * @returns {Promise<void>}
+ */
+export const until = (condition) => new Promise((done) => {
+  watch(function check() {
+    if (!condition()) return;
+    views.delete(check);
+    done();
+  });
+});
 
 /**
  * watchParts calls back once all of some parts are known, and whenever one of them changes.
@@ -97,3 +125,15 @@ export const predictsImages = () => Boolean(store.card.columns[0]?.picture);
 
 /** isAlone reports whether the node has no teammate, as far as this page may know. */
 export const isAlone = () => (store.team ? store.team.members.length : store.card.voters) <= 1;
+
+/** canChange reports whether this page may give the node another table, model or team. */
+export const canChange = () => Boolean(store.setup && !store.setup.fixed);
+
+/** savedSettings returns the node's settings. There are none if this page may change nothing. */
+export const savedSettings = () => store.setup?.settings ?? {};
+
+/**
+ * privacySentence returns what the node says about leaving data, in lines.
+ * @param {string} key a heading in node/privacy/web.txt
+ */
+export const privacySentence = (key) => store.sharing?.sentences[key] ?? "";

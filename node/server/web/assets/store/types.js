@@ -21,6 +21,7 @@
  * @property {string} revision
  * @property {number} voters
  * @property {string} [recipients]
+ * @property {string} [no_recipients]
  * @property {string} [target]
  * @property {number} [rows]
  * @property {Column[]} columns
@@ -34,10 +35,116 @@
  * @property {string} [role]
  * @property {number} [accuracy]
  * @property {{error?: number} | undefined} number
- * @property {{error?: number, accuracy?: number}} [later]
- * @property {{fixed: number, give_away?: string[], relies?: {column: string, loss: number}[]} | undefined} facts
+ * @property {Facts | undefined} facts
  *
- * @typedef {object} TeamNews
+ * @typedef {object} Facts the diagnostics of a model
+ * @property {number} fixed the score of the baseline
+ * @property {string} [always] the class that the baseline predicts
+ * @property {boolean} [no_better]
+ * @property {string[]} [give_away]
+ * @property {number} [alone] the score with only those features
+ * @property {{label: string, found: number, rows: number}} [rare]
+ * @property {{column: string, loss: number}[]} [relies]
+ *
+ * @typedef {{error?: number, accuracy?: number}} Later
+ *
+ * @typedef {"lend" | "send-rows" | "here" | "members-only" | "hand-out" | "tunnel"} Switch
+ * @typedef {Record<"data" | "label" | "as" | "sheet" | "model" | "test" | "join" | "name" | "person" | "for", string>} Texts
+ * @typedef {Record<"weights" | "trust" | "drop" | "ignore" | "with", string[]>} Lists
+ * @typedef {Record<Switch | "new-contest" | "admin", boolean>} Flags
+ * @typedef {Partial<Texts & Lists & Flags & {groups: number, params: Record<string, string>}>} Settings
+ * @typedef {{name: string, about: string, params: {name: string, default: string, about: string}[] | null}} Kind
+ * @typedef {{name: string, bytes: number, in_use: boolean}} Upload
+ *
+ * @typedef {object} Setup
+ * @property {Settings} settings
+ * @property {string} fixed why the table and model cannot be changed from here
+ * @property {unknown[]} [values] absent if nothing can be changed; then there is nothing else
+ * @property {string} revision
+ * @property {OwnModel} model
+ * @property {string[]} [not_dropped] the names in drop that the table lacks
+ * @property {boolean} flowers
+ * @property {boolean} [lends_answers] the switch "lend" is about answers, and not the model
+ * @property {string} [table_edits] what the last change did to the handed-out table and its hidden test
+ * @property {boolean} unnamed Caucus has made up its name
+ * @property {string} taken the member whose handed-out table it uses
+ * @property {string} command
+ * @property {string[] | null} about
+ * @property {string[] | null} notes
+ * @property {Kind[]} kinds
+ * @property {Record<Switch, string>} switches
+ * @property {{what: string, part: number}} [progress]
+ *
+ * @typedef {object} OwnModel
+ * @property {string} kind
+ * @property {string} [target]
+ * @property {number} [rows]
+ * @property {string[]} [features]
+ * @property {boolean} [is_number]
+ * @property {number} [score]
+ * @property {Later} [later]
+ * @property {Facts} [facts]
+ *
+ * @typedef {object} Try
+ * @property {number} number
+ * @property {{model: string, params: Record<string, string>, ignore: string[], drop: string[]}} settings
+ * @property {string[]} [only] the model's columns, if it ignores most
+ * @property {number} figure the cross-validated score on the training table
+ * @property {number[]} [interval]
+ * @property {{figure: number, text: string, reason?: string}} [mark] on the hidden test
+ * @property {boolean} is_current
+ * @property {boolean} is_on_board
+ * @property {boolean} is_outdated
+ * @property {boolean} is_best
+ *
+ * @typedef {{text: string, if_here?: string, stop?: string, table?: string[][], long?: boolean}} SheetLine
+ * @typedef {{sections: {title: string, lines: SheetLine[]}[], sentences: Record<string, string>}} Sharing
+ *
+ * @typedef {object} Member
+ * @property {string} id
+ * @property {string} name
+ * @property {string} model
+ * @property {string} url
+ * @property {string} state
+ * @property {boolean} [excluded]
+ * @property {string} since
+ * @property {string} [program]
+ * @property {string} [via]
+ * @property {string} [ref]
+ * @property {string} [weight_entry]
+ * @property {string} [trust_entry]
+ * @property {string} [reason]
+ * @property {"older" | "newer"} [incompatible]
+ * @property {string} [asks]
+ * @property {string} [copy]
+ * @property {string} [copy_of]
+ * @property {string[]} [notes]
+ * @property {boolean} [down]
+ * @property {boolean} [from_file]
+ * @property {number} [lent_answers]
+ * @property {number} [ms]
+ * @property {number} [error]
+ * @property {number} [accuracy]
+ * @property {number} [balanced_accuracy]
+ * @property {number[]} [accuracy_range]
+ * @property {Later} [later]
+ * @property {{rows: number, error?: number, accuracy?: number, is_bound?: boolean}} [labelled_score]
+ * @property {Facts} [facts]
+ *
+ * @typedef {{id: string, name: string}} MemberKey
+ *
+ * @typedef {object} TeamFields
+ * @property {string} self
+ * @property {Member[]} members this node first
+ * @property {Member[]} [absent]
+ * @property {string} [teacher]
+ * @property {MemberKey} [admin]
+ * @property {string[]} [admin_notes]
+ * @property {{time: string, text: string, refused?: boolean}[]} [removals]
+ * @property {MemberKey[]} [keepable]
+ * @property {{text: string}[]} [differences]
+ * @property {string} [join_problem]
+ * @property {string} [leave_note]
  * @property {string} join_link
  * @property {string} invitation
  * @property {string | undefined} invitation_note
@@ -46,8 +153,8 @@
  * @property {string} [removed_by]
  * @property {string} [tunnel_problem]
  * @property {string} [new_table]
- * @property {import("../teamtask.js").TeamTask} [team_task]
- * @typedef {import("../members.js").Team & TeamNews & Noted} Team
+ * @property {{target?: string, features?: string[], url?: string, problem: string, bring: string}} [team_task]
+ * @typedef {TeamFields & Noted} Team
  *
  * @typedef {object} WeightFields
  * @property {number} labels
@@ -71,6 +178,9 @@
  * @property {Record<string, string>} [rounds]
  * @property {string} [note]
  * @property {string} [leaves]
+ * @property {number} [withheld]
+ * @property {number} [shared]
+ * @property {number} [shareable]
  *
  * @typedef {object} Vote
  * @property {string} node

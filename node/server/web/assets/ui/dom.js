@@ -6,6 +6,12 @@ import { forPage } from "../advice.js";
 /** @type {(id: string) => HTMLElement} */
 export const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 
+/** @type {(id: string) => HTMLDialogElement} */
+export const dialogOf = (id) => /** @type {HTMLDialogElement} */ (byId(id));
+
+/** @param {string} id */
+export const showDialog = (id) => dialogOf(id).open || dialogOf(id).showModal();
+
 /**
  * el makes an element. Its children are elements, texts, or lists of those. False and empty ones are left out.
  * @template {keyof HTMLElementTagNameMap} K

@@ -1,16 +1,15 @@
 // A file or folder that waits for a press. Only the owner's workbook goes to her node before that, which lists its sheets.
 import { call, messageOf } from "../store/api.js";
 import { predictsImages, redraw, store } from "../store/store.js";
-import { asForm, chooser } from "../upload.js";
 import { el } from "./dom.js";
 import { count, fileSize, sentence } from "./format.js";
 import { fieldOf } from "./render.js";
+import { asForm, chooser, mostBytes } from "./upload.js";
 import { whole } from "./widgets.js";
 
-/** @typedef {import("../upload.js").Choice} Choice */
+/** @typedef {import("./upload.js").Choice} Choice */
 
 const mostGuestBytes = 32 << 20; // as in node/addon/batch/upload_routes.go
-const mostBytes = 2 * 2 ** 30;
 
 export class FileChoice {
   /** @type {Choice | undefined} */

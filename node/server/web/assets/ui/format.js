@@ -56,3 +56,13 @@ export function sentence(text, moreNamed = []) {
   const isName = named.some((some) => some?.some(({ name }) => text.startsWith(name) && !/^[\w-]/.test(text.slice(name.length))));
   return (isName ? text.slice(0, 1) : text.slice(0, 1).toUpperCase()) + text.slice(1) + (/[.!?]$/.test(text) ? "" : ".");
 }
+
+/**
+ * capitalised begins a text of the node as a sentence. It may end with a command, so it gets no full stop.
+ * @param {string} text
+ * @param {{name: string}[]} [moreNamed]
+ */
+export const capitalised = (text, moreNamed) => sentence(text, moreNamed).slice(0, text.length);
+
+/** @type {(items: string[]) => string} a, b and c */
+export const listed = (items) => new Intl.ListFormat("en-GB").format(items);

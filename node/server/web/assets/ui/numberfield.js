@@ -25,12 +25,18 @@ function plainDigits(digits) {
 /**
  * numberField takes a plain number. Its form refuses anything else.
  * @param {Record<string, unknown>} attributes
+ * @param {(text: string) => void} [keep] gets what is typed
  */
-export const numberField = (attributes) => el("input", { ...attributes, type: "text", class: "numeric", autocomplete: "off", oninput: check });
+export const numberField = (attributes, keep) => el("input", { ...attributes, type: "text", class: "numeric", autocomplete: "off",
+  oninput(/** @type {Event} */ event) {
+    check(fieldOf(event));
+    keep?.(fieldOf(event).value);
+  },
+});
 
-/** @param {Event} event */
-function check(event) {
-  const field = fieldOf(event), plain = readings(field.value).filter((text) => Number.isFinite(Number(text)));
+/** @param {HTMLInputElement} field */
+function check(field) {
+  const plain = readings(field.value).filter((text) => Number.isFinite(Number(text)));
   const problem = plain.length > 1 ? `Write ${plain[0]} or ${plain[1]}.` : "Write a plain number, such as 1250 or 1.25.";
   field.setCustomValidity(plain.length === 1 || field.value === "" ? "" : problem);
 }

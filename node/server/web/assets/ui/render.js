@@ -1,6 +1,7 @@
 // Brings the page in line with what a view returns. Elements that are there already stay, and so keep their focus,
 // their selection, their scroll position, and whether they are unfolded. A listener must therefore find its element
 // in the event: the one that the view has made may never reach the page.
+import { redraw } from "../store/store.js";
 import { byId, content, groupBy, listeners } from "./dom.js";
 
 /**
@@ -72,7 +73,7 @@ function patchAttributes(old, wanted) {
     if (!wanted.hasAttribute(name) && name !== "open") old.removeAttribute(name);
   }
   for (const { name, value } of wanted.attributes) {
-    if (old.getAttribute(name) === value) continue;
+    if (old.getAttribute(name) === value || name === "open") continue;
     if (name === "style" && old instanceof HTMLElement) old.style.cssText = value;
     else old.setAttribute(name, value);
   }
@@ -80,3 +81,26 @@ function patchAttributes(old, wanted) {
 
 /** @type {(event: Event) => HTMLInputElement} the field whose listener has got an event */
 export const fieldOf = (event) => /** @type {HTMLInputElement} */ (event.currentTarget);
+
+/**
+ * onEdit returns the listeners for a field whose text is part of a form's state.
+ * @param {(text: string) => void} keep
+ */
+export function onEdit(keep) {
+  const listener = (/** @type {Event} */ event) => {
+    keep(fieldOf(event).value);
+    redraw();
+  };
+  return { oninput: listener, onchange: listener };
+}
+
+/**
+ * onSubmit returns the listener of a form that the browser must not send.
+ * @param {() => void} action
+ */
+export const onSubmit = (action) => ({
+  onsubmit(/** @type {Event} */ event) {
+    event.preventDefault();
+    action();
+  },
+});

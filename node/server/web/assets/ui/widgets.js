@@ -1,7 +1,8 @@
 // Small parts that all tabs use.
 import { forPage } from "../advice.js";
+import { redraw } from "../store/store.js";
 import { el, svg } from "./dom.js";
-import { percent } from "./format.js";
+import { capitalised, percent } from "./format.js";
 
 /** @typedef {[level: "good" | "warn" | "bad", title: string, text: string]} Judgement */
 
@@ -29,8 +30,24 @@ export function banner(judgements) {
   if (!worst) return undefined;
   return el("div", { class: `banner ${worst}` },
     el("span", { class: "icon", "aria-hidden": "true" }, worst === "good" ? "\u2713" : "!"),
-    el("div", null, judgements.map(([, title, text]) => el("p", null, el("strong", null, title), " ", prose(text)))));
+    el("div", null, judgements.map(([, title, text]) => el("p", null, title && [el("strong", null, title), " "], prose(text)))));
 }
+
+/**
+ * message shows a text of the node as a banner. Each line becomes a paragraph.
+ * @param {"good" | "warn" | "bad"} level
+ * @param {string} text
+ * @param {{name: string}[]} [named] columns that the node does not have yet
+ */
+export const message = (level, text, named) => banner(text.split("\n").map((line) => [level, "", capitalised(line, named)]));
+
+/**
+ * noteList shows the notes of the terminal.
+ * @param {string[] | null} notes
+ * @param {{name: string}[]} [named]
+ */
+export const noteList = (notes, named) => Boolean(notes?.length) && el("ul", { class: "notes muted small", "aria-label": "Notes" },
+  notes?.map((note) => el("li", null, prose(capitalised(note, named)))));
 
 /**
  * warnings makes judgements of the node's notes. They may end with a command, so they get no full stop.
@@ -78,6 +95,8 @@ export function table(title, heads, rows) {
       others.map((cell, i) => el("td", { "data-head": texts[i + 1] }, cell))))));
 }
 
+let lastCopy = { command: "", result: "" };
+
 /**
  * copyBox shows a command with a button that copies it.
  * @param {string} command
@@ -85,16 +104,17 @@ export function table(title, heads, rows) {
 export function copyBox(command) {
   /** @param {Event} event */
   async function copy(event) {
-    const button = /** @type {HTMLElement} */ (event.currentTarget);
+    const code = /** @type {Node} */ (/** @type {Node} */ (event.currentTarget).previousSibling);
     try {
       await navigator.clipboard.writeText(command);
-      button.textContent = "Copied";
+      lastCopy = { command, result: "Copied" };
     } catch { // browsers allow it on https and localhost only
-      getSelection()?.selectAllChildren(/** @type {Node} */ (button.previousSibling));
-      button.textContent = document.execCommand("copy") ? "Copied" : "Press Ctrl+C";
+      getSelection()?.selectAllChildren(code);
+      lastCopy = { command, result: document.execCommand("copy") ? "Copied" : "Press Ctrl+C" };
     }
+    redraw();
   }
   return el("div", { class: "copy" },
     el("code", null, new Text(command)), // forPage must not reword it
-    el("button", { type: "button", "aria-live": "polite", onclick: copy }, "Copy"));
+    el("button", { type: "button", "aria-live": "polite", onclick: copy }, lastCopy.command === command ? lastCopy.result : "Copy"));
 }

@@ -1,0 +1,69 @@
+package lend
+
+import (
+	"encoding/json"
+	"os"
+	"slices"
+	"sync"
+
+	"caucus/cluster/identity"
+	"caucus/node/team"
+)
+
+// holdersFile, in the state directory, lists the Holders.
+const holdersFile = "lent-to.json"
+
+// Holders are the members that may have this node's copy: each that was in the team while the node lent, since teammates
+// pass a copy on, until it has been told of the withdrawal.
+type Holders struct {
+	team *team.Team
+
+	mu  sync.Mutex
+	ids []identity.ID // sorted
+}
+
+func openHolders(t *team.Team) *Holders {
+	h := &Holders{team: t}
+	if text, err := os.ReadFile(t.Folder.Path(holdersFile)); err == nil && json.Unmarshal(text, &h.ids) != nil {
+		h.ids = nil
+	}
+	return h
+}
+
+// Has reports whether a member may have the copy.
+func (h *Holders) Has(id identity.ID) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return slices.Contains(h.ids, id)
+}
+
+// addTeam is for a node that lends.
+func (h *Holders) addTeam(v *team.View) {
+	h.update(func(ids []identity.ID) []identity.ID {
+		for _, m := range slices.Concat(v.Members[1:], v.Away) {
+			ids = append(ids, m.ID)
+		}
+		return slices.DeleteFunc(ids, func(id identity.ID) bool { return !h.team.Cluster.IsKnownMember(id) })
+	})
+}
+
+func (h *Holders) remove(told identity.ID) {
+	h.update(func(ids []identity.ID) []identity.ID {
+		return slices.DeleteFunc(ids, func(id identity.ID) bool { return id == told })
+	})
+}
+
+func (h *Holders) update(change func([]identity.ID) []identity.ID) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	ids := change(slices.Clone(h.ids))
+	slices.Sort(ids)
+	if ids = slices.Compact(ids); slices.Equal(ids, h.ids) {
+		return
+	}
+	h.ids = ids
+	text, _ := json.Marshal(ids) // cannot fail for strings
+	if err := h.team.Folder.WriteOrRetry(holdersFile, text); err != nil {
+		h.team.Log.Warn("saving lending state failed", "error", err)
+	}
+}
