@@ -74,7 +74,13 @@ func isSame(a, b api.Recipe) bool {
 	return a.Model == b.Model && maps.Equal(a.Params, b.Params) && slices.Equal(a.Ignore, b.Ignore) && slices.Equal(a.Drop, b.Drop)
 }
 
+// isOutdated reports whether a score cannot be compared with the current one. A column of the node's own table may have
+// been dropped because it leaks the target, so a model that used it must not count as the best.
 func (h *history) isOutdated(submission api.Try) bool {
+	wasUsed := func(column string) bool { return !slices.Contains(submission.Settings.Drop, column) }
+	if h.Keeper == "" && slices.ContainsFunc(h.current().Settings.Drop, wasUsed) {
+		return true
+	}
 	return submission.Table != h.current().Table || submission.Mark != nil && (submission.Mark.Test != h.Test || submission.Mark.IsOutdated)
 }
 

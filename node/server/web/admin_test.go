@@ -13,7 +13,7 @@ import (
 )
 
 func TestATeacherBecomesTheAdministrator(t *testing.T) {
-	const isOffered = `document.getElementById("team-admin").checkVisibility()`
+	const isOffered = `document.getElementById("team-admin")?.checkVisibility()`
 	teacher, ana := newPerson(t), newPerson(t)
 	teacher.press("#welcome-data", kb.Enter)
 	teacher.pressAndChoose("#data-table", write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()))
@@ -49,7 +49,10 @@ func TestATeacherBecomesTheAdministrator(t *testing.T) {
 	teacher.see("#notices", " removed ana")
 	teacher.expectAccessible("a removal")
 	teacher.look("admin-removal")
-	teacher.wait(`!document.body.classList.contains("may-found")`) // she is alone again, but has the role
+	teacher.openTab("#to-setup")
+	teacher.press("#team-hand-out input", " ")
+	teacher.see("#team-hand-out-outcome", "Equivalent command")
+	teacher.holds("!" + isOffered) // she is alone again, but has the role
 }
 
 func TestOnlyTheAdministratorIsOfferedRemoving(t *testing.T) {
@@ -61,11 +64,11 @@ func TestOnlyTheAdministratorIsOfferedRemoving(t *testing.T) {
 	startNode(t, contestant(t, "cy", 7), []*node.Node{ana})
 	for n, buttons := range map[*node.Node]int{ana: 2, bo: 0} {
 		p := openInFront(t, n.WebUILink())
+		p.click("#to-team")
 		p.see("#members-online", "3 of 3 online")
 		p.see("#members", "admin")
 		p.eval(`[0, 1, 2].forEach((i) => document.querySelectorAll(".member")[i].click())`)
 		p.wait(fmt.Sprintf(`document.querySelectorAll(".member-details").length === 3 && document.querySelectorAll(".remove").length === %d`, buttons))
-		p.holds(`!document.body.classList.contains("may-found")`)
 		p.clean()
 	}
 }
@@ -85,7 +88,7 @@ func TestARemovalAsksAboutOfflineMembers(t *testing.T) {
 	p.press("#member-"+cy.Members(t.Context()).Self, kb.Enter)
 	p.press(".remove", kb.Enter)
 	p.press("#confirm [autofocus]", kb.Enter) // cancels
-	p.wait(`!document.getElementById("removal")`)
+	p.wait(`!document.getElementById("confirm")`)
 	p.press(".remove", kb.Enter)
 	p.see("#confirm", "Keep the offline members: bo (")
 	p.holds(`!document.getElementById("keep-offline").checked`)

@@ -33,9 +33,9 @@ func (p *page) reloadAndHold(path string) {
 
 func TestFileDroppedWhileLoadingOpensPreview(t *testing.T) {
 	for _, c := range []struct{ late, path, preview string }{
-		{"/settings", write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()), "rows"},
-		{"/files", skies(t, "photos", 10, 0), "20 images"},
-		{"/card", write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()), "rows"},
+		{"/events", write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()), "rows"},
+		{"/events", skies(t, "photos", 10, 0), "20 images"},
+		{"/card?told", write(t, filepath.Join(t.TempDir(), "ship.csv"), passengers()), "rows"},
 	} {
 		p := newPerson(t)
 		p.reloadAndHold(c.late)

@@ -77,7 +77,7 @@ func playTableLesson(t *testing.T, teacher, ana, bo *person) {
 	bo.holds(`document.querySelectorAll("#in-short p").length === 5 && !document.getElementById("sheet").checkVisibility()`)
 	bo.look("table-9-switches")
 	bo.press("#whole-sheet > summary", kb.Enter)
-	bo.wait(`/settings are on\?[^.]*--lend/.test(document.getElementById("privacy-tab").innerText)`)
+	bo.wait(`document.getElementById("sheet").innerText.includes("Each member gets a copy of your model")`)
 	bo.look("table-10-whole-sheet")
 
 	nextDay(t, teacher, ana, bo)

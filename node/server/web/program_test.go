@@ -112,7 +112,7 @@ var pageLink = regexp.MustCompile(`http://localhost:(\d+)/#password=\S+`)
 func nextDay(t *testing.T, people ...*person) {
 	t.Helper()
 	for _, p := range people {
-		p.clean("net::ERR_") // each change has cut the connection
+		p.clean("net::ERR_", "status of 409") // each change has cut the connection, and some were asked about
 		p.navigate("about:blank")
 		p.stop()
 	}

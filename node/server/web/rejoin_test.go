@@ -29,6 +29,7 @@ func TestARemovedTeacherIsToldHowToRejoin(t *testing.T) {
 
 	const members, buttons = `document.querySelectorAll("#members .state.is-on").length`, `document.querySelectorAll("#members .remove").length`
 	for _, p := range []*person{teacher, ana} {
+		p.click("#to-team")
 		p.wait(members + ` === 2`)
 		p.eval(`document.querySelector("#members tbody tr:last-child").click()`)
 		p.see(".member-details", "URL")

@@ -39,12 +39,12 @@ func TestPrivacyShowsTheBoxAndTheSwitchTogether(t *testing.T) {
 	p.click("#to-privacy")
 	p.wait(isOn)
 	p.see("#switch-here-state", "this browser only")
-	p.see("#in-short", "Do your inputs leave?Not from this browser")
+	p.see("#in-short", "Do your inputs leave? Not from this browser")
 	p.look("here-in-a-browser")
 
 	p.click("#switch-here input")
 	p.wait("!" + isOn + ` && !document.getElementById("here").checked`)
-	p.see("#in-short", "Do your inputs leave?Yes")
+	p.see("#in-short", "Do your inputs leave? Yes")
 
 	p.click("#to-ask")
 	p.click("#here")

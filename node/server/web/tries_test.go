@@ -34,13 +34,14 @@ func TestTriedModelsAreListedAndOutlastAnotherUpload(t *testing.T) {
 	p.see("#preview-rows th.dropped", "Fare")
 	p.holds(`!document.querySelector("#preview-notes .warn")`)
 	p.click("#learn")
-	p.see("#data-outcome", "trained on ship-2.csv")
+	p.see("#data-outcome", "trained on ship-3.csv")
 	p.holds(`document.getElementById("param-max_depth").value === "1"`)
 
 	nextDay(t, p)
 	p.click("#to-setup")
 	p.see("#try-4[aria-current]", "max_depth=1")
-	p.holds(`!document.getElementById("tries").textContent.includes("outdated")`)
+	p.holds(`!document.getElementById("try-4").textContent.includes("outdated")`)
+	p.see("#try-3", "outdated") // it used Fare, which may have leaked the target
 	p.click("#back-2")
 	p.see("#tries-outcome", "Retrained model 2 without Fare")
 	p.see("#try-5[aria-current]", "bayes")

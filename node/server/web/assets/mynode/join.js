@@ -1,7 +1,7 @@
 // The dialog for joining a team with the line of a teammate. The node lists what an invitation changes, and asks first.
 import { showTab } from "../shell/tabs.js";
 import { change, isChanging } from "../store/settings.js";
-import { afterDrawing, isAlone, savedSettings } from "../store/store.js";
+import { afterDrawing, isAlone, savedSettings, store } from "../store/store.js";
 import { byId, dialogOf, el, showDialog } from "../ui/dom.js";
 import { clearOutcomes, outcome } from "../ui/outcome.js";
 import { onEdit, onSubmit } from "../ui/render.js";
@@ -35,7 +35,7 @@ async function join() {
       dialogOf("joining").close();
       closePreview();
       showTab("setup");
-      return { ...welcome(setup), holds: () => !isAlone() };
+      return { ...welcome(setup), holds: () => !isAlone() && !store.team?.link_outdated };
     },
   });
   if (!hasJoined) afterDrawing(() => byId("join-outcome").textContent && showDialog("joining")); // it may have been closed, and has the problem

@@ -90,7 +90,7 @@ function testColumns(tries, isNumber) {
 function ownHint(tries) {
   const fresh = tries.filter((one) => !one.is_outdated && one.interval);
   const now = fresh.find((one) => one.is_current), best = now?.is_best ? now : fresh.find((one) => one.is_best);
-  if (!now || !best || fresh.length < 2) return "Outdated scores are from another table, and not comparable. Restore a model to score it again.";
+  if (!now || !best || fresh.length < 2) return "Outdated scores are from another table, or used a column that you have dropped. Train such a model again to compare it.";
   const [low, high] = best.interval ?? [];
   const overlaps = (/** @type {Try} */ one) => one !== best && Math.max(low, one.interval?.[0] ?? 0) <= Math.min(high, one.interval?.[1] ?? 0);
   const isClose = now === best ? fresh.some(overlaps) : overlaps(now);
@@ -133,7 +133,7 @@ function modelCell(one, bestLabel) {
   return [
     el("strong", null, model),
     one.is_best && el("span", { class: "pill good" }, bestLabel),
-    one.is_outdated && el("span", { class: "pill", title: "From before the table or hidden test changed" }, "outdated"),
+    one.is_outdated && el("span", { class: "pill", title: "From before the table, its dropped columns or the hidden test changed" }, "outdated"),
     el("small", { class: "muted", title: columns.join(", ") }, details.filter(Boolean).join(" \u00b7 ")),
   ];
 }
@@ -151,6 +151,6 @@ function action({ number, settings, is_current: isCurrent, is_outdated: isOutdat
   const text = lost.length ? `Retrained ${name} without ${listed(lost)}, which you have dropped since.` : restored;
   const known = taken ? settings.drop : settings.drop.filter((column) => store.setup?.model.features?.includes(column)); // the table may be another one
   const restore = () => change({ ...settings, drop: [...new Set([...known, ...drop])] }, "tries-outcome", { done: () => ({ focus: "tries-outcome", text }) });
-  const verb = lost.length ? "Retrain" : "Restore";
+  const verb = lost.length || isOutdated && !taken ? "Retrain" : "Restore";
   return el("button", { id: `back-${number}`, class: "chip", "aria-label": `${verb} ${name}`, onclick: restore }, verb);
 }

@@ -4,6 +4,7 @@ import { call } from "../store/api.js";
 import { privacySentence, store, until } from "../store/store.js";
 import { agrees } from "../ui/confirm.js";
 import { el } from "../ui/dom.js";
+import { sentence } from "../ui/format.js";
 import { showDone, showProblem, showProgress } from "../ui/outcome.js";
 import { everybody } from "./roster.js";
 
@@ -37,7 +38,7 @@ async function leave(place) {
     const { join_link: link, leave_note: note } = await call("/leave", {});
     const holds = () => store.team?.join_link === link && !hasTeam();
     await until(() => holds() || store.connection !== "online");
-    showDone({ place, focus: place, holds, text: ["You have left the team. To start a new one, press Invite.", note].filter(Boolean).join("\n") });
+    showDone({ place, focus: place, holds, text: ["You have left the team. To start a new one, press Invite.", note && sentence(note)].filter(Boolean).join("\n") });
   } catch (problem) {
     showProblem(place, problem);
   }

@@ -4,7 +4,7 @@ import { afterDrawing, redraw, store } from "../store/store.js";
 import { byId, el } from "./dom.js";
 import { unfold } from "./folds.js";
 import { capitalised } from "./format.js";
-import { copyBox, message } from "./widgets.js";
+import { banner, copyBox, message } from "./widgets.js";
 
 /**
  * @typedef {object} Done
@@ -77,7 +77,8 @@ export const showProblem = (place, problem) => show(place, () => message("bad", 
  */
 export function showDone({ place, text, spoken, command, focus, holds = () => true }) {
   outcomes.clear();
-  show(place, () => holds() && [text && message("good", text), spoken && el("p", { class: "visually-hidden" }, spoken), command && sameCommand(command)]);
+  const result = () => text && banner(text.split("\n").map((line) => ["good", "", line]));
+  show(place, () => holds() && [result(), spoken && el("p", { class: "visually-hidden" }, spoken), command && sameCommand(command)]);
   afterDrawing(() => {
     const hasLostFocus = document.activeElement === document.body || !document.activeElement?.getClientRects().length;
     if (focus || hasLostFocus) byId(focus ?? place)?.focus();
