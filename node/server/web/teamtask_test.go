@@ -47,6 +47,7 @@ func TestTeamTargetDoesNotOverrideDrop(t *testing.T) {
 	p := newPerson(t)
 	p.click("#welcome-join")
 	p.enter("#join-line", "caucus serve --drop +price --join "+team.JoinLink()+kb.Enter)
+	p.agree()
 	p.see("#data-outcome", "still trained on Iris")
 	p.see("#team-task", "your team predicts price")
 	p.dropOn("#my-data", write(t, filepath.Join(t.TempDir(), "houses.csv"), "area,price,kind\n"+strings.Repeat("50,100,flat\n90,200,house\n", 20)))

@@ -45,7 +45,7 @@ export function featureTicks(setup) {
   const ignored = new Set(recipe.ignore), used = usable.filter((name) => !ignored.has(name)).length;
   const ticks = table.value.columns.map((name, i) => {
     const onchange = (/** @type {Event} */ event) => ignore(usable.filter((other) => (other === name ? !fieldOf(event).checked : ignored.has(other))));
-    return usable.includes(name) && el("label", { class: "chip" }, el("input", { id: `use-${i}`, type: "checkbox", checked: !ignored.has(name), onchange }), whole(name));
+    return usable.includes(name) && el("label", { class: "chip" }, el("input", { id: `use-${i}`, type: "checkbox", value: name, checked: !ignored.has(name), onchange }), whole(name));
   });
   const isAll = used === usable.length;
   return el("fieldset", { id: "columns" },
