@@ -15,6 +15,7 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
 	"caucus/node/addon/hiddentest"
@@ -50,14 +51,14 @@ func Start(srv *server.Server, c Config) {
 		"The models that this node has trained for its target, oldest first, with their scores. On a handed-out table, these are its submissions.")
 	srv.Feeds = append(srv.Feeds, server.Polled("tries", func(*gin.Context) any { return s.list() }))
 
-	model, isTrained := srv.Team.CurrentView().Self.Model.(*train.Model)
+	model := srv.Team.CurrentView().Self.Model
 	canChange := srv.Setup.Change != nil && srv.Setup.Fixed == ""
-	if isTrained && train.IsFittedOn(model, c.Table) && (c.Taken != nil || canChange) {
+	if c.Table != nil && (c.Taken != nil || canChange && train.IsFittedOn(model, c.Table)) {
 		s.begin(c, model)
 	}
 }
 
-func (s *submissions) begin(c Config, model *train.Model) {
+func (s *submissions) begin(c Config, model ml.Model) {
 	card := model.Card()
 	now := task{Target: card.Target, IsNumber: card.Number != nil}
 	if c.Taken != nil {
@@ -82,13 +83,16 @@ func (s *submissions) begin(c Config, model *train.Model) {
 
 // submissionOf describes the node's model as a submission. Its maps and slices are empty rather than nil: a student goes
 // back to a submission by sending its Settings to PATCH /settings, where null would mean "keep the current value".
-func (c Config) submissionOf(model *train.Model) api.Try {
+func (c Config) submissionOf(model ml.Model) api.Try {
 	card := model.Card()
-	submission := api.Try{Table: c.tableVersion(), Figure: card.Accuracy, Interval: model.ScoreInterval(), Settings: api.Recipe{
+	submission := api.Try{Table: c.tableVersion(), Figure: card.Accuracy, Settings: api.Recipe{
 		Model: card.Kind, Params: map[string]string{},
 		Ignore: append([]string{}, c.Table.Ignored...), Drop: append([]string{}, c.Table.Dropped...),
 	}}
 	maps.Copy(submission.Settings.Params, c.Params)
+	if trained, ok := model.(*train.Model); ok {
+		submission.Interval = trained.ScoreInterval()
+	}
 	if card.Number != nil {
 		submission.Figure = card.Number.Error
 	}
