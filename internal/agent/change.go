@@ -275,7 +275,7 @@ func (h *runner) checkTask(ctx context.Context, c change, typed settings.Setting
 	if typed.Has(settings.Data) && typed.Data == "" && h.node.CanTakeTable() {
 		err = h.node.FetchTable(ctx)
 	} else if !c.IsConfirmed {
-		if question := withInvited(h.leftBehind(ctx, request, asked.Join, last), h.invitedChanges(typed)); question != "" {
+		if question := withInvited(h.leftBehind(ctx, request, asked.Join, last), h.invitedChanges(c, typed)); question != "" {
 			err = api.NewProblem(http.StatusConflict, question)
 		}
 	}

@@ -10,9 +10,10 @@ import (
 	"caucus/internal/settings"
 )
 
-// invitedChanges returns a sentence for each setting of the running node that a typed invitation would tighten.
-func (h *runner) invitedChanges(typed settings.Settings) (changes []string) {
-	if !typed.Has(settings.Join) {
+// invitedChanges returns a sentence for each setting of the running node that a typed invitation would tighten. Only a
+// client that shows the settings to a person is asked about them.
+func (h *runner) invitedChanges(c change, typed settings.Settings) (changes []string) {
+	if c.Seen == "" || !typed.Has(settings.Join) {
 		return nil
 	}
 	invited := settings.Apply(h.plan.Stored, settings.Change{FrontEnd: settings.API, Typed: typed}).Invited

@@ -31,7 +31,7 @@ func TestScoreIntervalCoversTheTrueMAE(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if interval := model.ScoreInterval(); interval[0] <= trueMAE && trueMAE <= interval[1] {
+		if interval := train.ScoreInterval(model); interval[0] <= trueMAE && trueMAE <= interval[1] {
 			covered++
 		}
 	}

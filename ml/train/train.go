@@ -68,18 +68,6 @@ var _ ml.BuiltIn = (*Model)(nil)
 // Card returns what the model predicts, and how well.
 func (m *Model) Card() ml.Card { return m.card }
 
-// ScoreInterval returns the 95% confidence interval of the card's accuracy or MAE, or nil if that was not measured here.
-func (m *Model) ScoreInterval() []float64 {
-	if m.card.Number == nil {
-		return m.card.AccuracyInterval()
-	}
-	if len(m.outOfFold.answers) == 0 {
-		return nil
-	}
-	margin := 1.96 * m.errorSD / math.Sqrt(float64(cmp.Or(m.card.Tested, len(m.outOfFold.answers))))
-	return []float64{max(0, m.card.Number.Error-margin), m.card.Number.Error + margin}
-}
-
 // WithExtremesOf implements ml.Trimmable.
 func (m *Model) WithExtremesOf(table ml.Card) ml.Model {
 	described := *m

@@ -30,7 +30,7 @@ type Try struct {
 	IsCurrent  bool `json:"is_current" description:"the node serves this model now"`
 	IsOnBoard  bool `json:"is_on_board" description:"the leaderboard shows this submission, since it was the last one scored"`
 	IsOutdated bool `json:"is_outdated" description:"the table or the test set has changed since, or the model used a column of the node's own table that is dropped now"`
-	IsBest     bool `json:"is_best" description:"best score among those that are not outdated; on a handed-out table, the rounded test score, so several can tie; false if all others are outdated"`
+	IsBest     bool `json:"is_best" description:"best score of those that are not outdated. A student's is the rounded test score, so several can tie. False if all others are outdated"`
 }
 
 // A Mark is one model's result on a hidden test, rounded as on the leaderboard.

@@ -64,7 +64,7 @@ var rules = map[string]map[string]rule{
 	"team.LeakCheck":       {"Leak": setting, "Cells": digest, "Loss": digits(2)}, // see also TestColumnDigestIgnoresOnlyDroppedCells
 	"api.Card": {
 		"Name": name, "Version": setting, "For": setting, "Role": setting, "ID": name, "PersonColumn": name, "Classes": label,
-		"Unconfirmed": label, "Voters": setting, "Recipients": name, "Revision": setting,
+		"Unconfirmed": label, "Voters": setting, "Recipients": name, "NoRecipients": setting, "Revision": setting,
 	},
 	"ml.Card": {
 		"Kind": setting, "Asks": setting, "PatienceS": setting, "MaxRows": setting, "Least": setting,

@@ -69,5 +69,5 @@ func (s *Server) changeSetup(c *gin.Context) (any, error) {
 type settingsQuery struct {
 	Confirm bool   `query:"confirm" description:"go ahead with a change that got status 409"`
 	Lasting bool   `query:"lasting" description:"refuse what a variable or the config file would undo at the next start"`
-	Seen    string `query:"seen" description:"the revision from GET /settings; if it has changed since, the status is 412"`
+	Seen    string `query:"seen" description:"the revision from GET /settings; if it has changed since, the status is 412. An invitation that changes settings then gets 409"`
 }

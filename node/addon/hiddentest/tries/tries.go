@@ -90,9 +90,7 @@ func (c Config) submissionOf(model ml.Model) api.Try {
 		Ignore: append([]string{}, c.Table.Ignored...), Drop: append([]string{}, c.Table.Dropped...),
 	}}
 	maps.Copy(submission.Settings.Params, c.Params)
-	if trained, ok := model.(*train.Model); ok {
-		submission.Interval = trained.ScoreInterval()
-	}
+	submission.Interval = train.ScoreInterval(model)
 	if card.Number != nil {
 		submission.Figure = card.Number.Error
 	}
