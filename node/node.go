@@ -202,12 +202,7 @@ func (n *Node) newServer(c Config) *server.Server {
 		Team: n.team, Recent: n.recent, Sent: n.sent, Switches: c.Switches, Setup: c.Setup, ClassShares: c.classShares(),
 		Persons: c.recognisedPersons(facts.Again),
 		Members: n.Members, Doctor: n.doctor, Ready: n.ready, NotJoined: n.HasNotJoined,
-		Sheet: func() api.Sheet { return n.currentFacts(facts).Report() },
-		Sharing: func(hasControls bool) api.Sharing {
-			now := n.currentFacts(facts)
-			now.HasControls = hasControls
-			return now.Sharing()
-		},
+		Facts: func() privacy.Facts { return n.currentFacts(facts) },
 	}
 }
 

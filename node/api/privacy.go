@@ -51,9 +51,10 @@ type SheetLine struct {
 	IfHere string `json:"if_here,omitempty" description:"only for the web UI: replaces text in a browser that predicts locally"`
 }
 
-// Sharing is all that the web UI says about what leaves a node.
+// Sharing is what the web UI says about what leaves a node, apart from the full report.
 type Sharing struct {
-	Sections  []SheetSection    `json:"sections"`
+	Summary   []SheetLine       `json:"summary"`
+	Revision  string            `json:"revision"`  // changes with the full report
 	Sentences map[string]string `json:"sentences"` // by their headings in node/privacy/web.txt
 	Advice    []advice.Advice   `json:"advice,omitempty"`
 }

@@ -2,6 +2,7 @@ package privacy
 
 import (
 	"cmp"
+	"crypto/sha256"
 	_ "embed"
 	"fmt"
 	html "html/template"
@@ -180,10 +181,12 @@ func (f Facts) Report() api.Sheet {
 	return sheet
 }
 
-// Sharing renders the report for the web UI, with the sentences that stand beside its controls.
+// Sharing renders the report's summary, and the sentences that stand beside the web UI's controls. It skips the tables,
+// which can be large.
 func (f Facts) Sharing() api.Sharing {
-	f.InWebUI = true
-	sharing := api.Sharing{Sections: f.Report().Sections, Sentences: map[string]string{}, Advice: advice.In(f.NotLent, f.NotSent)}
+	sections := render("node", f, func(string) [][]string { return nil })
+	sharing := api.Sharing{Summary: sections[0].Lines, Sentences: map[string]string{}, Advice: advice.In(f.NotLent, f.NotSent)}
+	sharing.Revision = fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, sections, f.Left)))
 	for _, section := range render("web", f, nil) {
 		var texts []string
 		for _, line := range section.Lines {

@@ -43,15 +43,12 @@ func (s *Server) events(c *gin.Context) (any, error) {
 	core := func(ctx context.Context, send func(string, any) bool) {
 		Repeat(ctx, time.Second, func() {
 			send("members", s.Members(ctx))
+			send("sharing", s.factsForPage(c).Sharing())
 			send("weights", s.weightsForPage(c))
 			send("rounds", s.Recent.List(s.Team.CurrentView(), 20))
 		})
 	}
-	hasControls := s.whyReadOnly(c.Request) == "" && s.Setup.Fixed == ""
 	feeds := []Feed{s.cardFeed(c), core, Polled("settings", func(c *gin.Context) any { return s.setupFor(c) })(c)}
-	feeds = append(feeds, func(ctx context.Context, send func(string, any) bool) {
-		Repeat(ctx, time.Second, func() { send("sharing", s.Sharing(hasControls)) })
-	})
 	for _, feedFor := range s.Feeds {
 		feeds = append(feeds, feedFor(c))
 	}

@@ -66,7 +66,7 @@ func testOpenAPIDescribesEverything(t *simulation.T) {
 
 // A route without Doc is missing from the document, so this test looks at the source.
 func TestEveryRouteIsDocumented(t *testing.T) {
-	unlisted := []string{"/docs", "/docs/*file", "/openapi.json", "/metrics", "/events", "/events/public", "/batch/:name", "/sheets/:name", "/gossip", "/hand-out"}
+	unlisted := []string{"/docs", "/docs/*file", "/openapi.json", "/metrics", "/events", "/events/public", "/batch/:name", "/sheets/:name", "/privacy/page", "/gossip", "/hand-out"}
 	route := regexp.MustCompile(`\.Route\("\w+ (\S+)".*`)
 	err := filepath.WalkDir("..", func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || filepath.Ext(path) != ".go" || strings.HasSuffix(path, "_test.go") {

@@ -141,6 +141,7 @@ func (s *Server) addCoreRoutes() {
 		"Get the URL of the web UI for phones, also as a QR code.")
 	s.Route("GET /privacy", Owner, s.sheet).Doc(TagNode, nil, api.Sheet{},
 		"Get the privacy report: what this node shares with whom, and what it has sent.")
+	s.Route("GET /privacy/page", Owner, s.sheetForPage)
 	s.Route("GET /doctor", Owner, s.doctor).Doc(TagNode, nil, []api.Finding{},
 		"Run diagnostic checks, with a fix for each failure.")
 	s.Route("GET /settings", Owner, s.setup).Doc(TagNode, nil, api.Setup{},

@@ -45,8 +45,7 @@ type Server struct {
 	// These functions report on the node as a whole.
 	Members   func(context.Context) api.Members
 	Doctor    func() []api.Finding
-	Sheet     func() api.Sheet
-	Sharing   func(hasControls bool) api.Sharing
+	Facts     func() privacy.Facts
 	Ready     func() error // returns why the node is not ready yet
 	NotJoined func() bool  // reports whether the node has failed to join its team; may be nil
 

@@ -8,6 +8,7 @@ import (
 	"rsc.io/qr"
 
 	"caucus/node/api"
+	"caucus/node/privacy"
 )
 
 // phone returns the node's URL as a QR code. The URL omits the password, since anybody in the room may scan the code.
@@ -20,7 +21,15 @@ func (s *Server) phone(*gin.Context) (any, error) {
 	return api.Phone{URL: url, QR: code.PNG()}, nil
 }
 
-func (s *Server) sheet(*gin.Context) (any, error) { return s.Sheet(), nil }
+func (s *Server) sheet(*gin.Context) (any, error) { return s.Facts().Report(), nil }
+
+func (s *Server) sheetForPage(c *gin.Context) (any, error) { return s.factsForPage(c).Report(), nil }
+
+func (s *Server) factsForPage(c *gin.Context) privacy.Facts {
+	f := s.Facts()
+	f.InWebUI, f.HasControls = true, s.whyReadOnly(c.Request) == "" && s.Setup.Fixed == ""
+	return f
+}
 
 func (s *Server) healthy(*gin.Context) (any, error) { return api.Health{Status: "ok"}, nil }
 

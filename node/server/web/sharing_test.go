@@ -62,6 +62,7 @@ func TestPrivacyShowsTheBoxAndTheSwitchTogether(t *testing.T) {
 	p.wait("!" + isOn + ` && document.querySelector("#here:enabled:not(:checked)")`)
 
 	p.click("#whole-sheet > summary")
+	p.see("#sheet", "Members of your team")
 	p.holds(`!/caucus (set|serve|leave|remove|label)|Which settings/.test(document.getElementById("sheet").textContent)`)
 }
 
@@ -93,7 +94,7 @@ func TestSwitchesShowWhatReallyLeaves(t *testing.T) {
 	ana.look("lending-knn")
 	ana.useModel("tree")
 	ana.wait(`document.getElementById("switch-lend-state").textContent === ""`)
-	bo.see("#sheet", "Your node stores the models or predictions lent by")
+	bo.see("#in-short", "passes on what teammates have lent")
 
 	bo.navigate("about:blank")
 	bo.stop()
@@ -105,7 +106,7 @@ func TestSwitchesShowWhatReallyLeaves(t *testing.T) {
 	ana.look("lent-to-an-offline-member")
 	bo.serve(t)
 	ana.wait(`!document.querySelector("#switch-lend input").checked && document.getElementById("switch-lend-state").textContent === ""`)
-	bo.wait(`document.getElementById("sheet").textContent && !document.getElementById("sheet").textContent.includes("lent by")`)
+	bo.wait(`!document.getElementById("in-short").textContent.includes("passes on")`)
 }
 
 func TestInvitationListsItsChangesBeforeJoining(t *testing.T) {

@@ -18,14 +18,13 @@ export const startPrivacy = () => watchTab("privacy", () => render("privacy-tab"
 function tabView() {
   const { setup, sharing, labels } = store;
   if (!setup || !sharing) return undefined;
-  const [inShort, ...sections] = sharing.sections;
   return [
     setup.values && el("section", { id: "switches" },
       el("h2", null, "Sharing settings"),
       el("div", { class: "switches" }, (setup.fixed ? notebookSwitches : allSwitches).map((name) => switchView(name, "switch"))),
       centroidsFold(setup)),
-    summary(inShort.lines, Boolean(setup.fixed)),
+    summary(sharing.summary, Boolean(setup.fixed)),
     labels && labelsView(labels),
-    fullReport(sections),
+    fullReport(sharing.revision),
   ];
 }

@@ -1,14 +1,20 @@
 // The node's privacy report.
-import { canChange, store } from "../store/store.js";
+import { openTab } from "../shell/tabs.js";
+import { Fetched } from "../store/fetched.js";
+import { canChange, redraw, store } from "../store/store.js";
 import { mayRemove } from "../team/roster.js";
 import { el } from "../ui/dom.js";
 import { fold } from "../ui/folds.js";
-import { prose, table } from "../ui/widgets.js";
+import { message, prose, table } from "../ui/widgets.js";
 
 /** @typedef {import("../store/types.js").SheetLine} Line */
 
 const mostRows = 13; // of a table that is not folded, with its titles
 const openAnswers = 3; // of the summary, if it has room
+
+/** @type {Fetched<{sections: {title: string, lines: Line[]}[]}>} */
+const report = new Fetched("/privacy/page");
+let isUnfolded = false;
 
 /**
  * summary folds each line under the question with which it begins.
@@ -21,13 +27,28 @@ export const summary = (lines, hasRoom) => el("div", { id: "in-short" }, el("sec
     return Object.assign(fold(`in-short-${i}`, text.slice(0, end), el("p", null, prose(text.slice(end)))), { open: hasRoom && i < openAnswers });
   })));
 
-/** @param {{title: string, lines: Line[]}[]} sections */
-export const fullReport = (sections) => el("details", { id: "whole-sheet" },
+/** @param {Event} event */
+function ontoggle(event) {
+  isUnfolded = /** @type {HTMLDetailsElement} */ (event.currentTarget).open;
+  redraw();
+}
+
+/**
+ * sections are loaded only while they show, since a wide table makes them large. The first one is the summary.
+ * @param {string} revision
+ */
+const sections = (revision) => isUnfolded && openTab() === "privacy" && [
+  report.get(revision)?.sections.slice(1).map(({ title, lines }) => el("section", { class: "stack" }, el("h2", null, title), lines.map(lineView))),
+  report.problem && message("bad", report.problem),
+];
+
+/** @param {string} revision of the report */
+export const fullReport = (revision) => el("details", { id: "whole-sheet", ontoggle },
   el("summary", null, "Full privacy report"),
   el("p", { class: "muted" },
     canChange() && ["To share less, use the settings above. Under ", el("b", null, "My\u00a0node"), " you can drop columns, or stop a hidden test. "],
     "Under ", el("b", null, "Team"), store.team && mayRemove(store.team) ? " you can leave, or remove a member." : " you can leave."),
-  el("div", { id: "sheet" }, sections.map(({ title, lines }) => el("section", { class: "stack" }, el("h2", null, title), lines.map(lineView)))),
+  el("div", { id: "sheet" }, sections(revision)),
   el("p", { class: "muted small" }, "To keep this as a file: ", el("code", null, "caucus privacy --save privacy.html")));
 
 /** @param {Line} line */

@@ -98,7 +98,7 @@
  * @property {boolean} is_best
  *
  * @typedef {{text: string, if_here?: string, stop?: string, table?: string[][], long?: boolean}} SheetLine
- * @typedef {{sections: {title: string, lines: SheetLine[]}[], sentences: Record<string, string>}} Sharing
+ * @typedef {{summary: SheetLine[], revision: string, sentences: Record<string, string>}} Sharing
  *
  * @typedef {object} Member
  * @property {string} id
