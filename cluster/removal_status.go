@@ -29,7 +29,7 @@ type Conflict struct {
 }
 
 // ErrDiverged is the Problem of a member that has followed a removal which does not count for this node.
-var ErrDiverged = errors.New(`it has followed a removal that does not count. "caucus invite" prints the link to bring it back`)
+var ErrDiverged = errors.New(`it has followed a removal that does not count. Your invitation brings it back ("caucus invite" prints it)`)
 
 // of returns the history as it applies to a node with this token.
 func (h history) of(token identity.Token) history {

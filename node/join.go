@@ -90,7 +90,7 @@ func WithoutRetry(err error) error {
 
 var errFull = joinError{session.ErrFull.Error() + ". Wait until a member stops, or start a second team." + KeepsTrying, session.ErrFull}
 
-const askForLink = `Ask a teammate for a new join link: "caucus invite" prints it.`
+const askForLink = `Ask a teammate for a new join link ("caucus invite" prints it).`
 
 const adminStays = `this node administers its team, and the link leads to another. ` +
 	`To change teams, run "caucus leave" while it runs without the link. Its members then become equal.`
@@ -203,7 +203,7 @@ func (n *Node) lockedOut(why, name string, err error) error {
 	if len(n.cluster.RemovalStatus().Disputes) > 0 {
 		return joinError{why + ".", err}
 	}
-	return joinError{fmt.Sprintf(`%s. Ask %s for it: "caucus invite" prints it there.`, why, name), err}
+	return joinError{fmt.Sprintf(`%s. Ask %s for it ("caucus invite" prints it there).`, why, name), err}
 }
 
 // HasNotJoined reports whether this node is outside the team that it should be in. It is false for a member that restarts

@@ -85,7 +85,7 @@ func ParseLink(s string) (Link, error) {
 	}
 	text, ok := strings.CutPrefix(fragment, "join=")
 	if !ok {
-		return Link{}, errors.New("this is not a join link, which contains #join=. \"caucus invite\" prints one")
+		return Link{}, errors.New("this is not a join link, which contains #join= (\"caucus invite\" prints one)")
 	}
 	token, err := ParseToken(text)
 	link.Token = &token
@@ -148,6 +148,9 @@ func FindLinks(text string) (links []Link, problem error) {
 	}
 	if links = linksInMessage(text); links != nil {
 		return links, nil
+	}
+	if before, _, hasToken := strings.Cut(text, "#join="); hasToken && len(strings.Fields(before)) > 1 {
+		return nil, errors.New("the join link in this line is incomplete. Paste the whole line")
 	}
 	return nil, problem
 }

@@ -24,7 +24,7 @@ import (
 var (
 	ErrToken   = identity.ErrToken
 	ErrNewer   = fmt.Errorf("%w: the team has replaced it", ErrToken)
-	ErrOlder   = errors.New(`it has an old token, or is in another team now. "caucus invite" prints the new join link`)
+	ErrOlder   = errors.New(`it has an old token, or is in another team now. It needs the new join link ("caucus invite" prints it)`)
 	ErrFull    = fmt.Errorf("the team is full: %d members are online, which is the limit", MaxSessions+1)
 	ErrRefused = errors.New(`it refuses this node. "caucus doctor" there may say why`)
 	ErrSelf    = errors.New("this is the address of the node itself")

@@ -70,7 +70,7 @@ const (
 	muted    = "%s is muted, since others do far better in this node's validation"
 	cutOff   = "drain timeout exceeded; cutting off the remaining requests"
 	resigned = "the administrator has left, so any member can now remove another"
-	mismatch = `the members' tables differ; "caucus compare" shows how`
+	mismatch = `the members' tables differ ("caucus compare" shows how)`
 )
 
 func levelOf(e api.Event) slog.Level {
@@ -160,7 +160,7 @@ func describeMismatch(e api.Event) string {
 	if len(e.Members) == 0 {
 		return mismatch
 	}
-	return fmt.Sprintf(`the table of %s differs; "caucus compare" shows how`, phrase.AndOthers(e.Members, 4))
+	return fmt.Sprintf(`the table of %s differs ("caucus compare" shows how)`, phrase.AndOthers(e.Members, 4))
 }
 
 func describeVote(e api.Event) string {

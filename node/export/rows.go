@@ -99,7 +99,7 @@ func (r Request) CheckSample(ctx context.Context) error {
 			return err
 		}
 		if rows := r.countHidden(ctx, contest, n); rows > 0 {
-			return fmt.Errorf("your table has %s of a hidden test", ml.CountRows(rows))
+			return fmt.Errorf("your table has %s of a hidden test, of now or earlier. Use a table without them", ml.CountRows(rows))
 		}
 	}
 	return nil

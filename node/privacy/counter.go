@@ -21,7 +21,9 @@ const (
 
 	// Guests is the recipient ID for all clients without the password.
 	Guests identity.ID = ""
-	others identity.ID = "others" // shared recipient ID for members beyond maxEntries
+	// LinkHolders is the recipient ID for those who download a handed-out table before they have a node.
+	LinkHolders identity.ID = "who has the link"
+	others      identity.ID = "others" // shared recipient ID for members beyond maxEntries
 )
 
 // A Counter counts what this node has sent, by recipient and kind of content. The counts survive restarts.
@@ -92,6 +94,9 @@ func (c *Counter) counts() *Counts {
 	all := &Counts{Since: c.since}
 	for _, sent := range c.entries {
 		sent.Name = cmp.Or(c.cluster.Name(identity.ID(sent.Node)), sent.Name)
+		if identity.ID(sent.Node) == LinkHolders {
+			sent.Name = "holders of the join link"
+		}
 		all.Sent = append(all.Sent, *sent)
 	}
 	slices.SortFunc(all.Sent, func(a, b api.Sent) int {

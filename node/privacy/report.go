@@ -79,6 +79,9 @@ func (f Facts) HasSentRows() bool { return f.receivers(api.SentSample, api.SentT
 // HasSentTest reports whether rows of a hidden test have left.
 func (f Facts) HasSentTest() bool { return f.receivers(api.SentTestRows) != nil }
 
+// HasSentCopies reports whether a lent model, or lent predictions, have left.
+func (f Facts) HasSentCopies() bool { return f.receivers(api.SentCopies) != nil }
+
 // RowReceivers names the members that have got training or test rows.
 func (f Facts) RowReceivers() string {
 	return phrase.Few(f.receivers(api.SentSample, api.SentTables, api.SentTestRows))

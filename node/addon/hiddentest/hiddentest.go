@@ -235,7 +235,7 @@ func (c *Contest) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		_, err = w.Write((&HandOut{Offer: offer}).seal(token))
 	case m == v.Self:
 		if err = c.send(w); err == nil {
-			c.sent.Add("who has the link", api.SentTables, 1)
+			c.sent.Add(privacy.LinkHolders, api.SentTables, 1)
 		}
 	default:
 		var sealed io.ReadCloser

@@ -150,7 +150,7 @@ func otherTask(self, m *team.Member) string {
 	case m.Labels != nil && self.Labels != nil:
 		return fmt.Sprintf("its classes or features differ from those of the test, whose classes are %s", phrase.Names(self.Labels))
 	}
-	return fmt.Sprintf(`its table does not match that of %s: "caucus compare" shows where`, self.Name)
+	return fmt.Sprintf(`its table does not match that of %s ("caucus compare" shows where)`, self.Name)
 }
 
 func modelOf(m *team.Member) modelID { return modelID{m.Version, m.LentInUse, m.OtherTask} }

@@ -33,7 +33,7 @@ func (s State) WithTest(t *Test, isNew bool, now time.Time) State {
 			kept.Board = fmt.Sprintf("board-%x-%d.json", t.key, len(s.Tests)+1)
 		}
 		if s.Tests != nil {
-			t.Notes = append(t.Notes, `this is a new test set, so its leaderboard starts empty. "caucus marks" lists the earlier ones`)
+			t.Notes = append(t.Notes, `this is a new test set, so its leaderboard starts empty ("caucus marks" lists the earlier ones)`)
 		}
 		i, s.Tests = len(s.Tests), append(s.Tests, kept)
 	}

@@ -86,7 +86,7 @@ func get(ctx context.Context, m *machine.Machine, link identity.Link, query stri
 	}
 	switch reply.StatusCode {
 	case http.StatusForbidden:
-		return nil, errors.New(`this join link is not valid any more. Ask a teammate for a new one: "caucus invite" prints it`)
+		return nil, errors.New(`this join link is not valid any more. Ask a teammate for a new one ("caucus invite" prints it)`)
 	case http.StatusNotFound, http.StatusUnauthorized:
 		return nil, fmt.Errorf("no node responds at %s: HTTP status %d", link.URL, reply.StatusCode)
 	}

@@ -53,6 +53,10 @@ func TestInvitationDropAppliesAndSettingsSurviveRestart(t *testing.T) {
 	ana.click("#centroids-save")
 	ana.see("#centroids-outcome", "Saved")
 	ana.look("centroids")
+	ana.pick("#groups", "10")
+	ana.click("#centroids-save")
+	ana.see("#confirm", "rest on fewer rows")
+	ana.keys(kb.Escape)
 
 	nextDay(t, ana, bo)
 	ana.wait(`document.querySelector('[aria-label="Weight of bo"]')?.value === "1.5" && document.querySelector('[aria-label="Trust bo"]').checked`)

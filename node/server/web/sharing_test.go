@@ -42,7 +42,7 @@ func TestPrivacyShowsTheBoxAndTheSwitchTogether(t *testing.T) {
 	p.see("#in-short", "Do your inputs leave? Not from this browser")
 	p.look("here-in-a-browser")
 
-	p.click("#switch-here input")
+	p.flip("#switch-here")
 	p.wait("!" + isOn + ` && !document.getElementById("here").checked`)
 	p.see("#in-short", "Do your inputs leave? Yes")
 
@@ -82,6 +82,15 @@ func TestSwitchesShowWhatReallyLeaves(t *testing.T) {
 	ana.agree()
 	ana.see("#data-leaves", "Members get the features of up to 1,000 of your rows.\nRows have gone to bo.")
 	ana.see("#switch-send-rows-outcome", "--send-rows")
+	ana.press("#switch-here input", " ")
+	ana.see("#switch-send-rows-state", "No rows are sent")
+	ana.see("#team-notes", "No teammate votes")
+	ana.wait(`/100%bo.*not asked.*\u2013$/.test(document.querySelector("#members tbody").textContent)`)
+	ana.see("#switch-here-outcome", "--here")
+	ana.press("#switch-here input", " ")
+	ana.see("#confirm", "also get the features of up to 1,000 rows of your table")
+	ana.agree()
+	ana.wait(`!document.querySelector("#switch-here input").checked && document.querySelector("#switch-here-outcome .same")`)
 	ana.press("#switch-send-rows input", " ")
 	ana.see("#data-leaves", "No rows leave now. Earlier ones went to bo, who may have kept them.")
 	ana.see("#switch-send-rows-outcome", "Equivalent command")
@@ -107,6 +116,7 @@ func TestSwitchesShowWhatReallyLeaves(t *testing.T) {
 	bo.serve(t)
 	ana.wait(`!document.querySelector("#switch-lend input").checked && document.getElementById("switch-lend-state").textContent === ""`)
 	bo.wait(`!document.getElementById("in-short").textContent.includes("passes on")`)
+	ana.see("#in-short", "Members have got what you lent earlier")
 }
 
 func TestInvitationListsItsChangesBeforeJoining(t *testing.T) {
@@ -122,6 +132,8 @@ func TestInvitationListsItsChangesBeforeJoining(t *testing.T) {
 
 	bo.train("ship.csv", passengers(), "Survived")
 	bo.click("#team-join")
+	bo.enter("#join-line", line[:len(line)-10]+kb.Enter)
+	bo.see("#join-outcome", "incomplete")
 	bo.enter("#join-line", strings.Replace(line, "--join", "--here --drop +Fare --groups 20 --join", 1)+kb.Enter)
 	for _, change := range []string{"without them: Fare.", "at least 20 rows", "“Predict locally” is turned on"} {
 		bo.see("#confirm", change)
@@ -160,6 +172,9 @@ func TestRemovedMemberStartsAfresh(t *testing.T) {
 
 	bo.see("#link-outdated", "removed you")
 	bo.holds(`!document.body.textContent.includes("You are in the team")`)
+	bo.see("#team-size", "No longer in the team")
+	bo.see("#members-online", "1 of 1")
+	bo.holds(`!document.getElementById("team-notes").textContent.includes("caucus invite")`)
 	bo.click("#invite")
 	bo.see("#invitation", "your invitation does not work")
 	bo.holds(`!document.getElementById("invite-line")`)

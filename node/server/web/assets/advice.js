@@ -84,7 +84,10 @@ const hintedFlags = "admin answers as data drop for groups hand-out here ignore 
   "new-contest params person probabilities send-rows sheet test threshold trust tunnel weights with";
 
 /** flagHint matches a flag or a command in parentheses. It names the flags, since a class may be called "negative (--ve)". */
-const flagHint = new RegExp(` \\((?:--(?:${hintedFlags.replaceAll(" ", "|")})|caucus remove)\\b[^()]{0,500}\\)`, "g");
+const flagHint = new RegExp(` \\((?:--(?:${hintedFlags.replaceAll(" ", "|")})|"?caucus (?:remove|invite|compare|marks))\\b[^()]{0,500}\\)`, "g");
+
+/** @type {Record<string, string>} by the name in: the setting "lend" */
+const switchNames = { lend, "send-rows": sendRows, "hand-out": handOut, tunnel };
 
 /** @type {Map<string, string>} the web UI's sentence, by the terminal's sentence that it replaces */
 const replacements = new Map();
@@ -121,8 +124,8 @@ export function wordNote(note, detail) {
  * @param {string} message
  */
 export function forPage(message) {
-  if (!/--|\(caucus /.test(message)) return message;
+  if (!/--|\("?caucus /.test(message)) return message;
   const longestFirst = [...replacements].sort(([a], [b]) => b.length - a.length); // "--drop a,b" contains "--drop a"
   const reworded = longestFirst.reduce((text, [from, to]) => text.split(`${from}.`).join(from).split(from).join(to), message);
-  return reworded.replace(flagHint, "");
+  return reworded.replace(flagHint, "").replace(/setting "(lend|send-rows|hand-out|tunnel)"/g, (_, name) => `setting ${switchNames[name]}`);
 }

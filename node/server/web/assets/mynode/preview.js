@@ -77,7 +77,7 @@ export function previewView(setup) {
       el("div", { class: "actions" },
         el("button", { id: "learn", class: "primary", "aria-describedby": "preview-stays" }, reading.replacesHandOut ? ifReplacing : "Train"),
         el("button", { type: "button", class: "cancel", onclick: cancel }, "Cancel"),
-        el("span", { id: "preview-stays", class: "muted small" }, privacySentence(handsOut ? "hand out" : "next table"))),
+        el("span", { id: "preview-stays", class: "muted small" }, privacySentence(handsOut ? "hand out" : `${reading.name === setup.settings.data ? "same" : "other"} table`))),
       outcome("preview-outcome")));
 }
 

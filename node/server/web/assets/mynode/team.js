@@ -1,10 +1,10 @@
 // Step 3, the team: who is in it, the ways in and out, and the hidden test.
 import { switchView } from "../privacy/switches.js";
 import { showTab } from "../shell/tabs.js";
-import { predictsImages, store } from "../store/store.js";
+import { predictsImages } from "../store/store.js";
 import { offerInvitation } from "../team/invite.js";
 import { leaveButton } from "../team/leave.js";
-import { everybody, nobodyVotes, onlineCount } from "../team/roster.js";
+import { canVote, everybody, nobodyVotes, onlineCount } from "../team/roster.js";
 import { byId, el } from "../ui/dom.js";
 import { fold } from "../ui/folds.js";
 import { outcome } from "../ui/outcome.js";
@@ -21,15 +21,15 @@ import { testFold } from "./test.js";
  */
 export function teamStep({ settings, flowers, taken }, team, isDragOverTest) {
   const isAlone = everybody(team).length === 1, handsOut = settings["hand-out"];
-  const lonely = !team.team_task && nobodyVotes(team); // a banner tells a node with the Iris example
+  const lonely = !team.team_task && nobodyVotes(team, false); // a banner tells a node with the Iris example
   const asksName = (handsOut || settings.test) && asksForName();
   return [
     el("div", null,
-      el("p", { id: "team-size", class: "headline" }, isAlone ? "No teammates yet" : onlineCount(team)),
+      el("p", { id: "team-size", class: "headline" }, team.link_outdated ? "No longer in the team" : isAlone ? "No teammates yet" : onlineCount(team)),
       el("p", { id: "team-self", class: "muted" }, `You are ${settings.name}.`)),
     el("div", { id: "team-no-vote", role: "status" }, lonely && message("warn", lonely)),
     el("div", { class: "actions" },
-      store.card.voters > 1 && el("button", { id: "team-ask", class: !taken && !handsOut && "primary", onclick: goToAsk }, "Get a prediction"),
+      everybody(team).slice(1).some(canVote) && el("button", { id: "team-ask", class: !taken && !handsOut && "primary", onclick: goToAsk }, "Get a prediction"),
       !handsOut && // that switch has its own button
         el("button", { id: "team-invite", class: isAlone && !flowers && "primary", "aria-haspopup": "dialog", onclick: offerInvitation }, isAlone ? "Invite a teammate" : "Invite"),
       el("button", { id: "team-join", class: "link", "aria-haspopup": "dialog", onclick: offerJoining }, isAlone ? "Join a team" : "Join another team"),

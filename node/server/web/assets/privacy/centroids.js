@@ -1,7 +1,7 @@
 // The settings groups and person.
 import { call } from "../store/api.js";
 import { change } from "../store/settings.js";
-import { redraw } from "../store/store.js";
+import { privacySentence, redraw, savedSettings } from "../store/store.js";
 import { el } from "../ui/dom.js";
 import { fold } from "../ui/folds.js";
 import { outcome } from "../ui/outcome.js";
@@ -17,7 +17,7 @@ export function centroidsFold(setup) {
   const { groups, person = "" } = setup.settings;
   const columns = read.revision === setup.revision ? read.columns : setup.model.features ?? [];
   return fold("centroids", "Centroids and persons", el("form", { class: "stack", ...onSubmit(save) },
-    el("label", { class: "above" }, "Fewest rows or persons in a centroid (0 shares none)",
+    el("label", { class: "above" }, "Fewest rows or persons in a centroid (at least 5; 0 shares none)",
       el("input", { id: "groups", type: "number", min: "0", step: "1", required: true, value: edits.groups ?? groups, ...onEdit((text) => { edits.groups = text; }) })),
     el("label", { class: "above" }, "Person column, if one person has several rows, or \u201cnone\u201d",
       el("input", { id: "person", list: "person-columns", placeholder: "Detect", autocomplete: "off", spellcheck: "false", value: edits.person ?? person,
@@ -40,7 +40,11 @@ async function readColumns({ revision, settings: { data, sheet = "" } }) {
 function save() {
   const { groups, person } = edits;
   if (groups === undefined && person === undefined) return;
-  change({ groups: groups ? Number(groups) : undefined, person: person?.trim() }, "centroids-outcome", {
+  const saved = savedSettings(), settings = { groups: groups ? Number(groups) : undefined, person: person?.trim() };
+  const endsPersons = person !== undefined && settings.person !== saved.person && (saved.person || settings.person === "none");
+  const isLooser = endsPersons || (settings.groups ?? Infinity) < (saved.groups ?? 0);
+  change(settings, "centroids-outcome", {
+    question: isLooser ? { text: privacySentence("looser centroids") } : undefined,
     done() {
       edits = {};
       return { text: "Saved." };

@@ -4,6 +4,7 @@ import { change } from "../store/settings.js";
 import { privacySentence, redraw, savedSettings, store } from "../store/store.js";
 import { offerInvitation } from "../team/invite.js";
 import { everybody } from "../team/roster.js";
+import { agrees } from "../ui/confirm.js";
 import { el } from "../ui/dom.js";
 import { sentence } from "../ui/format.js";
 import { outcome } from "../ui/outcome.js";
@@ -79,8 +80,11 @@ function stateOf(name, id) {
  * @param {string} id
  * @param {boolean} on
  */
-function flip(name, id, on) {
-  if (name === "here" && !on && isOnlyInBrowser()) return keepHere(false); // as its box does: only a press sends an input
+async function flip(name, id, on) {
+  if (name === "here" && !on && isOnlyInBrowser()) {
+    if (await agrees({ ...questionFor(name, on), text: privacySentence("here off in a browser") })) keepHere(false);
+    return;
+  }
   const handsOut = name === "hand-out" && on;
   change({ [name]: on, admin: handsOut && mayBecomeAdmin() && wantsAdmin || undefined }, `${id}-outcome`, {
     question: questionFor(name, on),

@@ -6,7 +6,7 @@ import { count, percent, rowCount, sentence, timeOrDay } from "../ui/format.js";
 import { term } from "../ui/terms.js";
 import { whole } from "../ui/widgets.js";
 import { remove } from "./remove.js";
-import { canVote, mayRemove, versionStatus } from "./roster.js";
+import { canVote, isNotAsked, mayRemove, versionStatus } from "./roster.js";
 
 /**
  * @typedef {import("./roster.js").Peer} Member
@@ -68,7 +68,7 @@ function drawRow(team, m, format) {
     el("td", null, el("span", { class: isOn ? "state is-on" : "state" }, status(m)), m.asks && el("small", { class: "muted" }, `sends rows to ${m.asks}`)),
     el("td", { class: "muted" }, whole(m.url || none)),
     el("td", null, latency(m)),
-    el("td", null, m.error ? format(m.error) : m.accuracy ? percent(m.accuracy) : labelledScore(m, format)),
+    el("td", null, m.state === "other task" ? none : m.error ? format(m.error) : m.accuracy ? percent(m.accuracy) : labelledScore(m, format)),
     el("td", null, weight === undefined ? none : percent(weight)));
 }
 
@@ -85,7 +85,7 @@ function labelledScore({ labelled_score: score }, format) {
 }
 
 /** @param {Member} m */
-const status = (m) => (m.excluded ? "excluded" : m.from_file ? "from a file" : m.down ? "down" : versionStatus(m) ?? m.state);
+const status = (m) => (m.excluded ? "excluded" : m.from_file ? "from a file" : m.down ? "down" : isNotAsked(m) ? "not asked" : versionStatus(m) ?? m.state);
 
 /**
  * lastSeen shows no time if it is midnight in UTC: after a restart, a node knows only the day.

@@ -30,7 +30,7 @@ let isLive = true; // the node's events arrive
 
 export function startNetwork() {
   new ResizeObserver(() => requestAnimationFrame(draw)).observe(byId("network-width"));
-  watchParts(["team"], draw);
+  watchParts(["team", "card", "keepsHere"], draw);
   watchParts(["weights"], draw);
 }
 

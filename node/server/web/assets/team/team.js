@@ -45,7 +45,7 @@ function problems(team) {
   const { join_problem: joinProblem, admin_notes: adminNotes = [], differences = [] } = team;
   const versions = everybody(team).map((m) => m.incompatible && m.reason);
   const findings = differences.slice(0, mostFindings).map(({ text }) => text), more = differences.length - findings.length;
-  const texts = [joinProblem, nobodyVotes(team), ...versions, ...adminNotes, ...findings].flatMap((text) => text || []);
+  const texts = [joinProblem, nobodyVotes(team, findings.length > 0), ...versions, ...adminNotes, ...findings].flatMap((text) => text || []);
   const isChecked = everybody(team).length > 1 && !team.link_outdated && store.weights?.worth?.state !== "measuring";
   return [
     banner([...warnings(texts), ...warningsIn(notesOf(team).filter(({ text }) => !texts.includes(text)))]) ??

@@ -26,6 +26,7 @@ export function agrees({ text, title = "Are you sure?", yes = "Yes, continue", m
       el("button", { autofocus: true }, "Cancel")));
   document.body.append(dialog);
   dialog.showModal();
+  dialog.scrollTop = 0; // the focus has scrolled a long question to its end
   return new Promise((answer) => {
     dialog.onclose = () => {
       dialog.remove();

@@ -46,14 +46,14 @@ export function timeOrDay(text) {
 }
 
 /**
- * sentence makes one of the node's short texts. The name of a member, a column or a file stays as it is at its beginning.
+ * sentence makes one of the node's short texts. The name of a member, a column, a file or a hyperparameter stays as it is at its beginning.
  * @param {string} text
  * @param {{name: string}[]} [moreNamed] members that a guest knows only from their votes
  */
 export function sentence(text, moreNamed = []) {
   const { card, team, uploads } = store;
   const named = [[card], card.columns, card.others, team?.members, team?.absent, uploads, moreNamed];
-  const isName = named.some((some) => some?.some(({ name }) => text.startsWith(name) && !/^[\w-]/.test(text.slice(name.length))));
+  const isName = /^\w+_/.test(text) || named.some((some) => some?.some(({ name }) => text.startsWith(name) && !/^[\w-]/.test(text.slice(name.length))));
   return (isName ? text.slice(0, 1) : text.slice(0, 1).toUpperCase()) + text.slice(1) + (/[.!?]$/.test(text) ? "" : ".");
 }
 

@@ -109,8 +109,10 @@ export function copyBox(command) {
       await navigator.clipboard.writeText(command);
       lastCopy = { command, result: "Copied" };
     } catch { // browsers allow it on https and localhost only
+      const focused = document.activeElement;
       getSelection()?.selectAllChildren(code);
       lastCopy = { command, result: document.execCommand("copy") ? "Copied" : "Press Ctrl+C" };
+      if (focused instanceof HTMLInputElement) focused.select(); // or it takes no keys
     }
     redraw();
   }
