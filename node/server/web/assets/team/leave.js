@@ -37,7 +37,7 @@ async function leave(place) {
     /** @type {import("../store/types.js").Team} */
     const { join_link: link, leave_note: note } = await call("/leave", {});
     const holds = () => store.team?.join_link === link && !hasTeam();
-    await until(() => holds() || store.connection !== "online");
+    await until(() => !hasTeam() || store.connection !== "online");
     showDone({ place, focus: place, holds, text: ["You have left the team. To start a new one, press Invite.", note && sentence(note)].filter(Boolean).join("\n") });
   } catch (problem) {
     showProblem(place, problem);
