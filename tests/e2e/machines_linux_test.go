@@ -251,7 +251,13 @@ func answer(t *testing.T, want string, nodes ...*node) {
 	t.Helper()
 	for _, n := range nodes {
 		start, got := time.Now(), ""
-		waitFor(t, n.machine.name+" answers "+want, func() bool { got = n.ask(); return got == want })
+		waitFor(t, n.machine.name+" answers "+want, func() bool {
+			before := got
+			if got = n.ask(); got != before && got != want {
+				t.Logf("%s still answers %s", n.machine.name, got)
+			}
+			return got == want
+		})
 		t.Logf("%s answers %s after %s", n.machine.name, want, time.Since(start).Round(10*time.Millisecond))
 	}
 }

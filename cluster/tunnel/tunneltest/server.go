@@ -6,11 +6,14 @@ import (
 	"cmp"
 	"context"
 	"crypto/ed25519"
+	"errors"
 	"io"
 	"net"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
+	"time"
 
 	"golang.org/x/crypto/ssh"
 )
@@ -31,6 +34,11 @@ type Server struct {
 func (s *Server) Start(t testing.TB) {
 	t.Helper()
 	listener, err := net.Listen("tcp", s.Address)
+	// A process that a parallel test is starting holds a copy of the last listener, until it runs its program.
+	for tries := 0; errors.Is(err, syscall.EADDRINUSE) && tries < 100; tries++ {
+		time.Sleep(50 * time.Millisecond)
+		listener, err = net.Listen("tcp", s.Address)
+	}
 	if err != nil {
 		t.Fatal(err)
 	}
