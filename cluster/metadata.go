@@ -59,7 +59,7 @@ func (c *Cluster) announceTask() func() time.Duration {
 	return func() time.Duration {
 		if now := c.config.Local(); now != address {
 			address = now
-			c.sessions.Check(0, 2*time.Second)
+			c.sessions.CheckAfterMove(2 * time.Second)
 			c.wake()
 		}
 		if now := c.metadata(); !bytes.Equal(now, sent) {

@@ -28,6 +28,13 @@ func (m *Manager) Check(idle, timeout time.Duration) {
 	}
 }
 
+// CheckAfterMove is Check for a node with a new address. It spares no congested session: that was on another network.
+func (m *Manager) CheckAfterMove(timeout time.Duration) {
+	for _, s := range m.directSessions() {
+		go s.isAlive(timeout)
+	}
+}
+
 // CheckPeer pings a direct peer in the background, and closes the session if nothing arrives within timeout. It waits
 // longer if the session has received something within the duration idle, so that the silence lasts idle + timeout.
 //

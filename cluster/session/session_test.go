@@ -148,6 +148,32 @@ func TestCheckEndsOnlyASilentSession(t *testing.T) {
 	}
 }
 
+func TestMoveEndsASilentSessionThatWasCongested(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		const timeout = 5 * time.Second
+		ana, bo, token := t.NewHost("ana"), t.NewHost("bo"), identity.NewToken()
+		startHub(t, ana.Start(), token)
+		caller := startManager(t, bo.Start(), token)
+		hubID, _, err := caller.Join(t.Context(), ana.Address().String()+":5001", session.Credential{Token: token})
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Delay(ana, bo, 2*time.Second)
+		caller.CheckPeer(hubID, 0, 2*timeout)
+		time.Sleep(timeout)
+		t.Cut(ana, bo)
+		time.Sleep(timeout)
+		caller.Check(0, timeout)
+		if time.Sleep(2 * timeout); !caller.IsCongested(hubID) {
+			t.Fatal("congestion has not kept the session open")
+		}
+		caller.CheckAfterMove(timeout)
+		if time.Sleep(2 * timeout); len(caller.Peers()) != 0 {
+			t.Error("the session is still open")
+		}
+	})
+}
+
 func TestJoinBeyondSessionLimitReturnsErrFull(t *testing.T) {
 	simulation.Run(t, testJoinBeyondSessionLimitReturnsErrFull)
 }
