@@ -27,6 +27,7 @@ type history struct {
 	Others []history `json:"others,omitempty"` // the histories of earlier tasks, the latest first
 }
 
+// maxOtherTasks counts own and handed-out tables apart, so that exploring the former costs no submission.
 const maxOtherTasks = 10
 
 // switchTo makes h the history of a task, and keeps the present one in case its table is handed out again.
@@ -36,10 +37,12 @@ func (h *history) switchTo(next task) {
 	all := append([]history{present}, h.Others...)
 	*h = history{task: next}
 	var others []history
+	kept := map[bool]int{}
 	for _, old := range all {
-		if old.task == next {
+		if isOwn := old.Keeper == ""; old.task == next {
 			*h = old
-		} else if len(old.Tries) > 0 && len(others) < maxOtherTasks {
+		} else if len(old.Tries) > 0 && kept[isOwn] < maxOtherTasks {
+			kept[isOwn]++
 			others = append(others, old)
 		}
 	}

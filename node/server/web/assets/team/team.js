@@ -49,7 +49,7 @@ function problems(team) {
   const isChecked = everybody(team).length > 1 && !team.link_outdated && store.weights?.worth?.state !== "measuring";
   return [
     banner([...warnings(texts), ...warningsIn(notesOf(team).filter(({ text }) => !texts.includes(text)))]) ??
-      (isChecked && el("p", { class: "all-clear" }, "No problems found.")),
+      (isChecked && el("p", null, "No problems found.")),
     more > 0 && el("p", { class: "muted small" }, `${more} more under \u201cCompare the members\u2019 columns\u201d.`),
   ];
 }
