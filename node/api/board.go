@@ -50,4 +50,6 @@ type Entry struct {
 	Note   string  `json:"note,omitempty" description:"a remark about the score"`
 	Away   bool    `json:"away,omitempty" description:"the member is offline"`
 	Own    bool    `json:"own,omitempty" description:"the entry belongs to the node that sends this reply"`
+
+	Interval []float64 `json:"interval,omitempty" description:"95% CI of an accuracy on the current test"`
 }

@@ -45,6 +45,8 @@ type Evaluation struct {
 	MinRows int `json:"least,omitempty" description:"for privacy, saved reports hide row counts below this; set by --groups"`
 
 	Cells *Cells `json:"cells,omitempty" description:"the leaderboard as a table of text, ready to show"`
+
+	Report string `json:"report,omitempty" description:"the printable HTML report, if an upload asks for it"`
 }
 
 // A Gain is a member's own report on whether the ensemble beats its model on its rows. Nobody verifies it.
@@ -84,6 +86,16 @@ type CellLine struct {
 	Text     map[string]string `json:"text" description:"the cells by column title, as plain text; empty cells are left out"`
 	Bar      [3]float64        `json:"bar" description:"the score and both ends of its 95% CI, scaled from 0 to 1 for a bar chart"`
 	Optional bool              `json:"optional,omitempty" description:"hidden by default, because its score nearly equals the ensemble's"`
+
+	Dot *Dot `json:"dot,omitempty" description:"the score in the metric that decides, if the line has one"`
+}
+
+// A Dot is a score for a plot.
+type Dot struct {
+	Score        float64   `json:"score" description:"the score"`
+	Text         string    `json:"text" description:"the same for display"`
+	Interval     []float64 `json:"interval,omitempty" description:"its 95% CI; absent for a baseline, and on too few rows"`
+	IntervalText string    `json:"interval_text,omitempty" description:"the same for display"`
 }
 
 // The values of CellLine.Kind.
@@ -134,6 +146,26 @@ type Score struct {
 	Balanced *float64  `json:"balanced_accuracy,omitempty" description:"mean recall of the classes; only if it is the deciding metric"`
 
 	Number *NumberScore `json:"number,omitempty" description:"regression metrics, which replace the accuracy"`
+
+	Intervals map[metric.Metric][]float64 `json:"-"` // the 95% CI of the deciding metric, for CellLine.Dot
+}
+
+// Of returns the score in one metric. ok is false if that was not measured.
+func (s Score) Of(m metric.Metric) (score float64, ok bool) {
+	switch {
+	case s.Counted == 0:
+	case m == metric.AUC && s.AUC != nil:
+		return *s.AUC, true
+	case m == metric.BalancedAccuracy && s.Balanced != nil:
+		return *s.Balanced, true
+	case m == metric.Accuracy && s.Number == nil:
+		return s.Accuracy, true
+	case m == metric.RMSE && s.Number != nil:
+		return s.Number.RMSE, true
+	case m == metric.MAE && s.Number != nil:
+		return s.Number.Error, true
+	}
+	return 0, false
 }
 
 // NumberScore holds regression metrics. All but R2 are in the unit of the target column.

@@ -44,6 +44,8 @@ type Worth struct {
 
 	Fix *advice.Advice `json:"fix,omitempty" description:"the last sentence of advice, for clients that word it themselves"`
 
+	Needed int `json:"labels_needed,omitempty" description:"without scores: at least so many more labelled rows would give them"`
+
 	// The scores are set only if the team was evaluated on enough real rows. They are not set if this node sent only the
 	// centroids of its rows, to keep the rows private.
 	Rows     int     `json:"rows,omitempty" description:"number of rows behind the scores; all are absent if too few real rows were scored"`

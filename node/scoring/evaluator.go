@@ -63,6 +63,7 @@ type Evaluator struct {
 	votes        collect.Cache
 	rechecks     rechecks
 	last         atomic.Pointer[validation.Result]
+	runs         atomic.Int64 // counts the validations
 	lastScores   validation.LastScores
 
 	sample        []int                 // see sampleFor
@@ -214,6 +215,7 @@ func (e *Evaluator) evaluateOnce(ctx context.Context, v *team.View) {
 	e.lastScores = r.LastScores
 	weights := team.Weights{Weights: r.Weights, Fingerprint: v.Fingerprint}
 	e.team.Update(func(f *team.Facts) { f.Learned, f.OwnValidation, f.Weights = r.Learned, r.Own, weights })
+	e.runs.Add(1)
 	e.updateResults(func(kept *results) {
 		if kept.Learned = r.Learned; !r.Own.NoTeamVotes {
 			kept.OwnValidation = r.Own
@@ -276,6 +278,9 @@ func (e *Evaluator) IsReady(v *team.View) bool {
 	isAwaited := func(m *team.Member) bool { return m.CardPending }
 	return e.last.Load().View.Fingerprint == v.Fingerprint && v.Measured && !v.AnyIsCrossValidating() && !slices.ContainsFunc(v.Voters, isAwaited)
 }
+
+// Runs returns how many validations have ended.
+func (e *Evaluator) Runs() int64 { return e.runs.Load() }
 
 // Leaderboard returns the members' scores in the last validation, on this node's table and labelled rows.
 func (e *Evaluator) Leaderboard(o consensus.Options) *api.Evaluation {

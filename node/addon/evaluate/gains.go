@@ -9,6 +9,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"caucus/cluster"
@@ -30,6 +31,9 @@ const (
 // means that the member does not report.
 var topicGain = cluster.Topic{Name: "gain", Request: cluster.SingleItem(api.SentNothing), Reply: countGains}
 
+// topicNewGain tells a member that the report which it has asked for is outdated. That is said once for each request.
+var topicNewGain = cluster.Topic{Name: "new-gain", Request: topicGain.Request, Reply: topicGain.Request}
+
 func countGains(_ context.Context, body []byte) (string, int) {
 	if len(body) == 0 {
 		return api.SentNothing, 0
@@ -42,31 +46,63 @@ type gains struct {
 	team    *team.Team
 	reports bool // this node does
 
+	changes atomic.Int64 // how often a teammate has said that its report is outdated
+
 	mu   sync.Mutex
 	last map[identity.ID]api.Gain
+	told map[identity.ID]api.Gain // this node's report, as each teammate has it
 }
 
 func startGains(t *team.Team, reports bool) *gains {
-	g := &gains{team: t, reports: reports}
+	g := &gains{team: t, reports: reports, told: map[identity.ID]api.Gain{}}
 	text, _ := os.ReadFile(t.Folder.Path(gainsFile)) // most nodes have none
 	if json.Unmarshal(text, &g.last) != nil || g.last == nil {
 		g.last = map[identity.ID]api.Gain{}
 	}
 	t.Cluster.Handle(topicGain, g.answer)
+	t.Cluster.Handle(topicNewGain, func(context.Context, identity.ID, []byte) ([]byte, error) {
+		g.changes.Add(1)
+		return nil, nil
+	})
+	if reports {
+		t.Watch(g.announce)
+	}
 	return g
 }
 
-func (g *gains) answer(ctx context.Context, _ identity.ID, _ []byte) ([]byte, error) {
+func (g *gains) answer(ctx context.Context, from identity.ID, _ []byte) ([]byte, error) {
 	if !g.reports {
 		return nil, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, gainTimeout/2)
 	defer cancel()
-	own := g.own(g.team.Await(ctx, func(v *team.View) bool { return v.Measured }))
+	g.team.Await(ctx, func(v *team.View) bool { return v.Measured })
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	own := g.own(g.team.CurrentView())
+	g.told[from] = own
 	if own.Verdict == "" {
 		return nil, nil
 	}
 	return json.Marshal(own)
+}
+
+// announce tells the teammates that have another report than the present one.
+func (g *gains) announce(context.Context, *team.View) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	own := g.own(g.team.CurrentView())
+	for id, told := range g.told {
+		if told == own {
+			continue
+		}
+		delete(g.told, id)
+		g.team.Go(func(ctx context.Context) {
+			ctx, cancel := g.team.Cluster.WithTimeout(ctx, id, gainTimeout)
+			defer cancel()
+			_, _ = g.team.Cluster.Ask(ctx, id, topicNewGain, nil) // whoever was offline asks again anyway
+		})
+	}
 }
 
 // own returns what this node reports, without its name. That is the zero value if it does not.

@@ -51,6 +51,7 @@ type routes struct {
 // Start serves /evaluate and /report. If reportsGain is set, teammates may have this node's api.Gain.
 func Start(srv *server.Server, evaluator *scoring.Evaluator, board Leaderboard, uploads TestReader, reportsGain bool) {
 	s := routes{srv, evaluator, board, uploads, startGains(srv.Team, reportsGain)}
+	s.Feeds = append(s.Feeds, server.Polled("scores", s.revision))
 	s.Route("GET /evaluate", server.Owner, s.scoreboard).Query(scoresQuery{}).Doc(server.TagScores, nil, api.Evaluation{},
 		"Scores of each member and of the ensemble, on this node's table and labelled rows.")
 	s.Route("POST /evaluate", server.Owner, s.evaluate).Doc(server.TagScores, api.TestTable{}, api.Evaluation{},
@@ -61,6 +62,14 @@ func Start(srv *server.Server, evaluator *scoring.Evaluator, board Leaderboard, 
 		"The leaderboard as a printable HTML report: that of the hidden test, if there is one.")
 	s.Route("GET /report.csv", server.Owner, s.report).Doc(server.TagScores, nil, server.File{"text/csv"},
 		"The leaderboard of the hidden test as CSV.")
+}
+
+// revision tells the web UI when GET /evaluate has another reply.
+func (s routes) revision(*gin.Context) any {
+	return struct {
+		Models  uint64 `json:"models,string"` // what the next validation will be about
+		Results int64  `json:"results"`       // counts the validations, and the changes of the teammates' reports
+	}{s.Team.CurrentView().Fingerprint, s.evaluator.Runs() + s.gains.changes.Load()}
 }
 
 type scoresQuery struct {
@@ -74,6 +83,8 @@ type uploadQuery struct {
 	Here  bool   `query:"here" description:"never send the rows to peers"`
 	Label string `query:"label" description:"the target column"`
 	Sheet string `query:"sheet" description:"name of the worksheet"`
+
+	Report bool `query:"report" description:"add the printable report to the reply"`
 }
 
 // scoreboard serves GET /evaluate: each member's score on this node's table and labelled rows.
@@ -149,6 +160,11 @@ func (s routes) evaluateUpload(c *gin.Context) (any, error) {
 		}
 		return err
 	})
+	if err != nil || c.Query("report") != "true" || reply.Joint.Counted == 0 {
+		return reply, err
+	}
+	page, err := report.Page(*reply, report.Columns{}, s.Version, time.Now())
+	reply.Report = string(page)
 	return reply, err
 }
 

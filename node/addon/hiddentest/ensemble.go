@@ -9,6 +9,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/rowmatch"
 	"caucus/node/scoring/collect"
 	"caucus/node/scoring/validation"
 	"caucus/node/team"
@@ -123,6 +124,14 @@ func (t *Test) SetFolds(rows []validation.Row) {
 		}
 		rows[i].Index = indexes[group]
 	}
+}
+
+// independentRows counts the test's rows, but those of one group only once.
+func (t *Test) independentRows() int {
+	if len(t.units) > 0 {
+		return len(rowmatch.Count(t.units))
+	}
+	return t.Len()
 }
 
 // baselinePrediction returns the prediction of the constant baseline, or "": the majority class, or the median, of the

@@ -28,7 +28,11 @@ const (
 // Leaderboard returns the leaderboard that this node shows: see boardOwner. It returns nil if none is available, or if
 // the audience may not see it.
 func (c *Contest) Leaderboard(ctx context.Context, to Audience) *api.Board {
-	switch owner := c.boardOwner(c.team.CurrentView()); {
+	return c.leaderboardOf(ctx, c.boardOwner(c.team.CurrentView()), to)
+}
+
+func (c *Contest) leaderboardOf(ctx context.Context, owner identity.ID, to Audience) *api.Board {
+	switch {
 	case owner == c.team.CurrentView().Self.ID, owner == "" && to == Owner && c.scorekeeper != nil:
 		return c.markOwn(c.scorekeeper.board(to), to)
 	case owner != "":
@@ -69,22 +73,27 @@ func (c *Contest) markOwn(board *api.Board, to Audience) *api.Board {
 	return board
 }
 
-// follow calls show with the result of Leaderboard, now and after each change, until ctx ends. It may repeat a leaderboard.
-func (c *Contest) follow(ctx context.Context, to Audience, show func(*api.Board)) {
+// follow calls show with the result of Leaderboard and its owner, now and after each change, until ctx ends. It may repeat
+// a leaderboard.
+func (c *Contest) follow(ctx context.Context, to Audience, show func(identity.ID, *api.Board)) {
 	for ctx.Err() == nil {
 		v := c.team.CurrentView()
 		if owner := c.boardOwner(v); owner != "" && owner != v.Self.ID {
 			c.followMember(ctx, owner, to, show)
 		}
-		if ctx.Err() == nil {
-			show(c.Leaderboard(ctx, to))
+		if ctx.Err() != nil { // a request would still be counted
+			return
+		}
+		owner := c.boardOwner(c.team.CurrentView())
+		if board := c.leaderboardOf(ctx, owner, to); ctx.Err() == nil {
+			show(owner, board)
 			sleep(ctx, checkInterval)
 		}
 	}
 }
 
 // followMember shows each new leaderboard of owner, until a request fails or boardOwner changes.
-func (c *Contest) followMember(ctx context.Context, owner identity.ID, to Audience, show func(*api.Board)) {
+func (c *Contest) followMember(ctx context.Context, owner identity.ID, to Audience, show func(identity.ID, *api.Board)) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go func() {
@@ -104,7 +113,7 @@ func (c *Contest) followMember(ctx context.Context, owner identity.ID, to Audien
 		if text, err = io.ReadAll(io.LimitReader(z, maxBoardBytes)); err != nil {
 			return
 		}
-		show(c.markOwn(parseBoard(text), to))
+		show(owner, c.markOwn(parseBoard(text), to))
 	}
 }
 

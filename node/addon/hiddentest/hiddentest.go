@@ -28,6 +28,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"caucus/cluster"
@@ -61,6 +62,7 @@ type Contest struct {
 	dir         string
 	sent        *privacy.Counter
 	scorekeeper *scorekeeper
+	lastBoard   atomic.Pointer[shownBoard]
 
 	sealing sync.Mutex
 	sealed  []byte         // cache of Offered in encrypted form
@@ -97,6 +99,7 @@ func Start(s *server.Server, config Config) (*Contest, error) {
 		c.scorekeeper.isActive = c.isTestActive
 		t.Cluster.Handle(topicScore, c.scorekeeper.handleScore)
 	}
+	c.loadBoard()
 	routes{s, c}.add()
 	t.Cluster.Handle(topicBoard, c.handleBoard)
 	t.Cluster.Handle(topicNextBoard, c.handleNextBoard)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -99,8 +100,20 @@ func (k *scorekeeper) board(to Audience) *api.Board {
 		board.Entries = append(board.Entries, entry)
 	}
 	rank(board, string(v.Self.ID), isOwner)
+	addIntervals(board, k.test.independentRows())
 	k.references.addTo(board, isOwner)
 	return board
+}
+
+// addIntervals gives each accuracy its 95% confidence interval. That follows from the figure as it is shown, and so reveals
+// no more about the labels. That of a mean absolute error would.
+func addIntervals(board *api.Board, independentRows int) {
+	for i, e := range board.Entries {
+		if e.Rank > 0 && !board.IsNumber {
+			low, high := ml.Wilson(e.Figure, float64(independentRows))
+			board.Entries[i].Interval = []float64{math.Floor(100*low) / 100, math.Ceil(100*high) / 100}
+		}
+	}
 }
 
 // entry returns r's line on a leaderboard. Only the test's owner (isOwner) is told a score that has lost its rank.
@@ -110,7 +123,7 @@ func (r result) entry(id identity.ID, isNumber, isOwner bool) api.Entry {
 	case e.Reason == "":
 		e.Figure, e.Note = r.Figure, r.note()
 	case isOwner && r.Reason == "":
-		_, score := formatScore(r.Figure, isNumber, true)
+		_, score := formatScore(r.Figure, &api.Board{IsNumber: isNumber}, true)
 		e.Figure, e.Reason = r.Figure, strings.TrimSuffix(e.Reason+"; its score was "+score+"; "+r.note(), "; ")
 	}
 	return e
@@ -148,19 +161,21 @@ func rank(board *api.Board, organiser string, isExact bool) {
 			e.Name += " (" + identity.ID(e.Node).Short() + ")"
 		}
 		if e.Rank > 0 {
-			e.Figure, e.Text = formatScore(e.Figure, board.IsNumber, isExact)
+			e.Figure, e.Text = formatScore(e.Figure, board, isExact)
 		}
 	}
 }
 
 // formatScore returns an accuracy or a mean absolute error with its text. Unless isExact, both have only two digits.
-func formatScore(figure float64, isNumber, isExact bool) (float64, string) {
+func formatScore(figure float64, board *api.Board, isExact bool) (float64, string) {
 	switch {
-	case isNumber && isExact:
+	case board.IsNumber && isExact:
 		return figure, ml.Thousands(ml.Number(ml.RoundSignificant(figure, 4)).String())
-	case isNumber:
+	case board.IsNumber:
 		figure = ml.RoundSignificant(figure, 2)
 		return figure, ml.Thousands(ml.Number(figure).String())
+	case isExact && board.Rows > 1000: // each row shows
+		return figure, fmt.Sprintf("%.2f%%", 100*figure)
 	case isExact:
 		return figure, fmt.Sprintf("%.1f%%", 100*figure)
 	}

@@ -56,7 +56,7 @@ func readReferences(folder *state.Folder, board string) (r references) {
 // lacks one of its members, as a guest's may. Computing a second ensemble score without them would reveal more of the test.
 func (r references) addTo(board *api.Board, isExact bool) {
 	reference := func(name string, figure float64, models int) *api.Reference {
-		figure, text := formatScore(figure, board.IsNumber, isExact)
+		figure, text := formatScore(figure, board, isExact)
 		return &api.Reference{Name: name, Figure: figure, Text: text, Models: models}
 	}
 	isMissing := func(id identity.ID) bool {

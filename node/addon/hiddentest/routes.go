@@ -11,6 +11,7 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"caucus/cluster/identity"
 	"caucus/node/api"
 	"caucus/node/scoring/report"
 	"caucus/node/server"
@@ -27,7 +28,7 @@ type routes struct {
 func (s routes) add() {
 	s.OnRemove = append(s.OnRemove, s.test.Forget)
 	s.WeightsReady = append(s.WeightsReady, s.test.IsReady)
-	s.Feeds = append(s.Feeds, func(*gin.Context) server.Feed { return s.memberFeed })
+	s.Feeds = append(s.Feeds, func(*gin.Context) server.Feed { return s.memberFeed }, func(*gin.Context) server.Feed { return s.ownTestFeed })
 	s.GuestFeeds = append(s.GuestFeeds, s.guestFeed)
 	if atStart, taken := s.Setup.Now, s.test.Taken; atStart != nil && taken != nil {
 		s.Setup.Now = func() api.Setup {
@@ -62,13 +63,22 @@ func (s routes) board(c *gin.Context) (any, error) {
 
 // memberFeed adds the leaderboard to /events.
 func (s routes) memberFeed(ctx context.Context, send func(string, any) bool) {
-	s.test.follow(ctx, Members, func(board *api.Board) { send("board", board) })
+	s.test.followForOwner(ctx, func(board *shownBoard) { send("board", board) })
+}
+
+// ownTestFeed adds the exact scores on this node's own hidden test to /events, or null if it has none.
+func (s routes) ownTestFeed(ctx context.Context, send func(string, any) bool) {
+	if s.test.scorekeeper == nil {
+		send("test", nil)
+		return
+	}
+	server.Repeat(ctx, checkInterval, func() { send("test", s.test.markOwn(s.test.scorekeeper.board(Owner), Owner)) })
 }
 
 // guestFeed adds the leaderboard to /events/public.
 func (s routes) guestFeed(c *gin.Context) server.Feed {
 	return func(ctx context.Context, send func(string, any) bool) {
-		s.test.follow(ctx, Guests, func(board *api.Board) {
+		s.test.follow(ctx, Guests, func(_ identity.ID, board *api.Board) {
 			if send("board", board) && board != nil {
 				s.CountSent(c, api.SentBoards, 1)
 			}

@@ -75,6 +75,20 @@ func (p *scorer) mean() float64 { return p.loss / p.rows }
 
 // score returns the figures of one line. deciding is the metric that decides between the lines.
 func (b *Accumulator) score(p *scorer, deciding metric.Metric) api.Score {
+	s := b.figures(p, deciding)
+	if value, ok := s.Of(deciding); ok {
+		s.Intervals = map[metric.Metric][]float64{deciding: p.interval(deciding, b.targets, value)}
+	}
+	return s
+}
+
+// interval returns the 95 % confidence interval of one of p's scores, as far as package metric has one.
+func (p *scorer) interval(m metric.Metric, targets metric.Targets, score float64) []float64 {
+	kept := floats.Count(func(x float64) bool { return !math.IsNaN(x) }, p.kept.Values)
+	return m.Interval(targets, p.kept, score, p.rows/float64(kept)/p.designEffect())
+}
+
+func (b *Accumulator) figures(p *scorer, deciding metric.Metric) api.Score {
 	s := api.Score{Name: p.name, Counted: int(p.rows)}
 	effect := p.designEffect()
 	if len(b.classes) > 0 {
@@ -103,7 +117,7 @@ func (b *Accumulator) addClassMetrics(s *api.Score, p *scorer, deciding metric.M
 		s.AUC = &auc
 	}
 	if s.AUC != nil && len(b.classes) == 2 {
-		s.AUCRange = p.aucRange(b.targets, *s.AUC)
+		s.AUCRange = p.interval(metric.AUC, b.targets, *s.AUC)
 	}
 	if deciding != metric.BalancedAccuracy {
 		return

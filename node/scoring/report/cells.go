@@ -61,6 +61,7 @@ func addCells(e *api.Evaluation, minErrors int) {
 			text[weightAnyone] = fmt.Sprintf("%.0f%%", 100**s.CountsAnyone)
 		}
 		line := api.CellLine{Kind: kind, Name: name, Label: lineLabel(kind, name), Model: s.Model, Text: text, Optional: optional}
+		line.Dot = dot(s, e.Metric, kind)
 		cells.Lines = append(cells.Lines, line)
 		scores = append(scores, s)
 	}

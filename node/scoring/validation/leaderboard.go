@@ -328,7 +328,13 @@ func extendToChance(s *api.Score, labels int) {
 	if s.AUCRange != nil {
 		s.AUCRange[1] = max(s.AUCRange[1], 0.5)
 	}
+	if ends := s.Intervals[metric.AUC]; ends != nil {
+		ends[1] = max(ends[1], 0.5)
+	}
 	if labels > 0 {
 		s.High = max(s.High, 1/float64(labels))
+	}
+	if ends := s.Intervals[metric.BalancedAccuracy]; ends != nil {
+		ends[1] = max(ends[1], 1/float64(labels))
 	}
 }

@@ -132,6 +132,7 @@ func Run(e Evidence) *Result {
 	if r.Own.State == api.Measured && r.Own.Verdict == "" { // else it is the last result, or there is none
 		r.addVerdict()
 	}
+	r.Own.Needed = r.labelsNeeded()
 	r.Weights = r.weights()
 	return r
 }

@@ -8,6 +8,7 @@ import (
 	"caucus/node/note"
 	"caucus/node/scoring/metrics"
 	"caucus/node/team"
+	"caucus/node/vote/weight"
 )
 
 func notMeasured(why note.Note) team.OwnValidation {
@@ -74,6 +75,18 @@ func (r *Result) addVerdict() {
 		found = append(found, unscored)
 	}
 	w.Text = found.Join()
+}
+
+// labelsNeeded returns how many more rows the user must label for a verdict, or 0 if that is not what it lacks.
+func (r *Result) labelsNeeded() int {
+	switch w := r.Own.Worth; {
+	case w.Rows > 0:
+	case w.Advice != "":
+		return max(0, weight.MinRows-len(r.Labelled))
+	case r.TableRows < weight.MinRows:
+		return max(0, weight.MinRows-len(r.Labelled)-r.TableRows)
+	}
+	return 0
 }
 
 // restsOnFewRows reports whether an AUC or a balanced accuracy could reveal single rows, because all classes but the

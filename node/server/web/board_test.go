@@ -63,7 +63,7 @@ func TestHostMemberAndGuestSeeLeaderboard(t *testing.T) {
 	ana := startNode(t, contestant(t, "ana", 7), []*node.Node{teacher})
 	p.see("#ranking", "ana")
 	p.see("#ranking .own", "teacher")
-	p.wait(`!document.getElementById("scores").open`) // the scoreboard stays closed, because its scores are unrounded
+	p.see("#exact details:not([open])", "ana") // it stays closed, because its scores are unrounded
 	if marks := p.download("#save-marks", "board.csv"); !strings.Contains(marks, "ana") {
 		t.Errorf("the marks are %q", marks)
 	}
@@ -95,7 +95,7 @@ func TestReportDownloadsWithoutLeaderboard(t *testing.T) {
 	if report := p.download("#save-report", "report.html"); !strings.Contains(report, "ana") {
 		t.Errorf("the report is %q", report)
 	}
-	p.wait(`!document.getElementById("board").checkVisibility()`)
+	p.wait(`!document.getElementById("board")`)
 	p.clean()
 }
 
@@ -114,7 +114,8 @@ func (p *page) pretendBoard(entries []api.Entry) {
 	if err != nil {
 		p.t.Fatal(err)
 	}
-	p.wait(`document.getElementById("scores-title").textContent`) // the real board has come
+	p.eval(pageModule + `.then(({ store }) => { window.store = store; })`)
+	p.wait(`store.board !== undefined`) // the real one has come
 	p.eval(fmt.Sprintf(pageModule+`.then(({ update }) => update({ board: %s }))`, board))
 }
 
@@ -168,4 +169,102 @@ func TestLeaderboardAnimationRespectsReducedMotion(t *testing.T) {
 			t.Errorf("with motion %s: %s, want %s", motion, got, want)
 		}
 	}
+}
+
+func TestFullScreenHasWholeNames(t *testing.T) {
+	p := open(t, startNodes(t, dataset.Iris(), 1)[0].WebUILink())
+	p.click("#to-test")
+	var entries []api.Entry
+	for i, name := range []string{"Alexandra Konstantinopoulou", "Alexandra Konstantinidou-Papadopoulou", strings.Repeat("W", 60)} {
+		figure := 0.8 - 0.03*float64(i)
+		entries = append(entries, api.Entry{
+			Node: name, Name: name, Model: "HistGradientBoostingClassifier", Tries: 12, Own: i == 1, Away: i == 1,
+			Figure: figure, Text: fmt.Sprintf("%.0f%%", 100*figure), Interval: []float64{figure - 0.05, figure + 0.05},
+		})
+	}
+	p.pretendBoard(entries)
+	p.click("#full-screen")
+	p.wait(`document.fullscreenElement?.id === "board"`)
+	for _, size := range [][2]int64{{1920, 1080}, {1024, 768}, {1280, 720}} {
+		p.resize(size[0], size[1])
+		p.wait(`[...document.querySelectorAll("#ranking .who > .whole")].filter((name) => name.scrollWidth <= name.clientWidth).length === 3`)
+		p.wait(onScreen("#ranking") + ` && parseFloat(getComputedStyle(document.querySelector("#ranking .who")).fontSize) >= 28`)
+	}
+	p.look("long-names")
+	p.clean()
+}
+
+func TestLastLeaderboardStaysWhenTheTeacherStops(t *testing.T) {
+	teacher, ana := newPerson(t), newPerson(t)
+	teacher.train("ship.csv", passengers(), "Survived")
+	teacher.flip("#team-hand-out")
+	teacher.see("#invite-line", "caucus serve --join")
+	teacher.copyInvitation("#team-hand-out-invite")
+	ana.join("#welcome-join", "ana")
+	ana.seeTask("ana predicts Survived")
+	ana.wait(hasFocus("#data-outcome"))
+	guest := openInFront(t, "http://localhost:"+teacher.port)
+	for _, p := range []*page{ana.page, guest, teacher.page} {
+		p.click("#to-test")
+		p.see("#references", "Ensemble of 2")
+		p.holds(`!document.getElementById("board-offline").textContent`)
+	}
+	teacher.click("#full-screen")
+	const figures = `Array.from(document.querySelectorAll("#board-title, #ranking .figure, #references"), ({textContent}) => textContent).join()`
+	live := ana.eval(figures)
+
+	teacher.stop()
+	expectOffline := func(p *page) {
+		t.Helper()
+		p.see("#board-offline", "Offline.")
+		p.wait(onScreen("#board-offline") + ` && !document.querySelector("#save-board, #scores[open]")`)
+		if got := p.eval(figures); got != live {
+			t.Errorf("the leaderboard is %s, want %s", got, live)
+		}
+	}
+	for _, p := range []*page{teacher.page, guest, ana.page} {
+		expectOffline(p)
+	}
+	teacher.holds(`document.fullscreenElement?.id === "board"`)
+	teacher.look("projector-offline")
+	ana.look("teacher-offline")
+	ana.expectAccessible("the last leaderboard")
+
+	nextDay(t, ana)
+	ana.click("#to-test")
+	expectOffline(ana.page)
+	ana.see("#model-place", "is offline")
+	teacher.serve(t)
+	ana.wait(`document.getElementById("save-board") && !document.getElementById("board-offline").textContent`)
+
+	ana.click("#to-setup")
+	ana.click("#team-leave")
+	ana.agree()
+	ana.see("#team-outcome", "You have left the team")
+	ana.wait(`!document.getElementById("board")`)
+	if kept, _ := filepath.Glob(filepath.Join(ana.home, "nodes", "*", "last-board.json")); kept != nil {
+		t.Errorf("she keeps the leaderboard of a team that she has left: %v", kept)
+	}
+}
+
+func TestExactScoresAreThoseOfTheLeaderboard(t *testing.T) {
+	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+	c := contestant(t, "teacher", 5)
+	c.HiddenTest.Test = hiddenTest(t, c.Model.Card())
+	teacher := startNode(t, c, nil)
+	startNode(t, contestant(t, "ana", 149), []*node.Node{teacher})
+	p := open(t, teacher.WebUILink())
+	p.click("#to-test")
+	p.see("#references .always", "33%")
+	p.see("#references .together", "100%")
+	p.click("#exact-title")
+	p.see("#exact tbody tr:first-child", "ensemble100.0%")
+	p.see("#exact tbody tr:nth-child(2)", "teacherknn100.0%88 to 100%1")
+	p.see("#exact tbody tr:last-child", "33.3%")
+	p.holds(`!/your (own )?(rows|table|model)|weight/i.test(document.getElementById("exact").textContent)`)
+	p.click("#scores-title")
+	p.see("#worth", "150 of your own rows")
+	p.holds(`!document.querySelector("#scoreboard .scores")`)
+	p.look("exact-scores")
+	p.clean()
 }

@@ -63,12 +63,10 @@ func startSites(t *testing.T, isNumber bool, sites ...site) (nodes []*node.Node)
 	return nodes
 }
 
-// waitForGains opens the tab Scores again until so many members report: a teammate's new report causes no event.
+// waitForGains waits until so many members report.
 func (p *page) waitForGains(members int) {
 	p.t.Helper()
-	p.eval(`window.reopening = setInterval(() => ["to-ask", "to-test"].forEach((id) => document.getElementById(id).click()), 2000)`)
 	p.wait(fmt.Sprintf(`document.querySelectorAll("#gains .dumbbell").length === %d`, members))
-	p.eval(`clearInterval(reopening)`)
 }
 
 // togetherIsRightOfAlone is JavaScript: the direction of the first dumbbell.
@@ -92,7 +90,7 @@ func TestScoresButtonSendsRowsAndPrivacySwitchStopsIt(t *testing.T) {
 	ana.see("#scoreboard tfoot", "not scoredbo")
 	ana.see("#worth", "only on centroids")
 	ana.see("#send-rows-about", privacy.SampleDisclosure(nil)+" These columns leave: ")
-	ana.wait(`document.querySelectorAll("#scoreboard .bar").length === 2`) // her model and the baseline
+	ana.wait(`document.querySelectorAll("#scoreboard .dots").length === 2`) // her model and the baseline
 	ana.wait(`!/caucus |--|To score them/.test(document.getElementById("test-tab").innerText)`)
 	ana.expectLittleProse("the offer")
 	ana.expectAccessible("the offer")
@@ -175,7 +173,7 @@ func TestDumbbellGoesFromAloneToTogether(t *testing.T) {
 			p.see("#gains tbody tr", "better")
 			p.wait(fmt.Sprintf("%s === %t", togetherIsRightOfAlone, !isNumber))
 			p.see("#gains tfoot", "does not reportcy")
-			p.wait(`!/beats/.test(document.getElementById("test-tab").innerText)`) // the verdict is stated once
+			p.wait(`!/beats your/.test(document.getElementById("test-tab").innerText)`) // the verdict is stated once
 			p.expectAccessibleTabs("sites", "test")
 
 			if err := nodes[1].Close(); err != nil {
@@ -200,8 +198,8 @@ func TestGainsOfThirtyFitAndNamesStayText(t *testing.T) {
 
 	p := open(t, startSites(t, false, site{name: "ana", rows: 40})[0].WebUILink())
 	p.visit("test")
-	p.eval(fmt.Sprintf(`Promise.all([import("/gains.js"), %s]).then(([{gainsChart}, {gains, cells}]) =>
-		document.getElementById("scoreboard").after(gainsChart(gains, cells.gains)))`, reply))
+	p.eval(fmt.Sprintf(`Promise.all([import("/scores/gains.js"), %s]).then(([{gainsChart}, {gains, cells}]) =>
+		document.getElementById("test-tab").after(gainsChart(gains, cells.gains)))`, reply))
 	p.see("#gains tbody", evil)
 	p.see("#gains tfoot", "does not report"+evil+" offlineasleep")
 	for _, width := range []int64{1280, 800, 360} {
@@ -222,8 +220,8 @@ func TestWarningOnMemberIsVisibleAndHintIsFolded(t *testing.T) {
 	e.Findings = api.NewFindings(note.Swapped.With(), note.Offline.With())
 	report.AddCells(&e)
 	reply, _ := json.Marshal(e)
-	p.eval(fmt.Sprintf(`import("/scoreboard.js").then(({scoreboard}) =>
-		document.getElementById("tested").append(...scoreboard(%s).flat().filter(Boolean)))`, reply))
+	p.eval(fmt.Sprintf(`window.fetch = ((real) => (path, options) => path.startsWith("/evaluate/") ? Promise.resolve(Response.json(%s)) : real(path, options))(fetch)`, reply))
+	p.evaluateFile(siteRows(30, false))
 	p.see("#tested > .banner.warn", "bo: its class labels seem swapped")
 	p.see("#tested .hints:not([open])", "cy: offline")
 	p.clean()

@@ -34,6 +34,7 @@ type person struct {
 	*page
 	home string
 	port string // teammates look for it at the same one the next day
+	link string // to its page, with the password
 	stop func()
 	open func(t *testing.T, url string) *page
 }
@@ -98,6 +99,7 @@ func (p *person) serve(t *testing.T) {
 	t.Cleanup(p.stop)
 	select {
 	case link := <-links:
+		p.link = link
 		p.page, p.port = p.open(t, link), pageLink.FindStringSubmatch(link)[1]
 	case <-ended:
 		t.Fatal("the node has ended")

@@ -220,7 +220,7 @@ func TestEvaluationShowsScoresAndConfusionMatrix(t *testing.T) {
 	p.enter("#column", "kind")
 	p.evaluateFile("petal_length,petal_width,kind\n" + strings.Repeat("1.45,0.21,setosa\n4.41,1.32,versicolor\n4.42,1.33,virginica\n", 20))
 	p.see("#tested .headline", ".")
-	p.see("#tested .scores", "ensemble67")
+	p.see(`#tested .scores [data-head="Accuracy"]`, "67")
 	p.wait(`document.querySelector(".matrix tbody tr:last-child").textContent === "virginica0200"`)
 	p.clean()
 }

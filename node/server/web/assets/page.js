@@ -6,7 +6,7 @@ import { takeMail } from "./mynode/mail.js";
 import { startMyNode, takeOwnData } from "./mynode/mynode.js";
 import { startPrivacy } from "./privacy/privacy.js";
 import { startRecent } from "./recent/recent.js";
-import { startEvaluation, takeTestFile } from "./scores/evaluate.js";
+import { takeTestFile } from "./scores/evaluate.js";
 import { startScores } from "./scores/scores.js";
 import { startBanners } from "./shell/banners.js";
 import { watchDrops } from "./shell/drops.js";
@@ -23,7 +23,6 @@ startFrame();
 startTabs();
 startAsk();
 startBatch();
-startEvaluation();
 startRecent();
 startScores();
 if (store.isOwner) {
@@ -34,4 +33,4 @@ if (store.isOwner) {
 }
 watchDrops([takeMail, takeOwnData, takeTestFile, takeImage, takeFile]);
 
-export { update } from "./store/store.js"; // for the browser tests
+export { store, update } from "./store/store.js"; // for the browser tests

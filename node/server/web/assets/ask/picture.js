@@ -1,4 +1,5 @@
 // A picture of the prediction and its map. It is made of these two alone, so it has no address, token or password.
+import { download } from "../store/api.js";
 import { redraw } from "../store/store.js";
 import { byId, el } from "../ui/dom.js";
 
@@ -14,7 +15,7 @@ export const pictureButtons = (isEnabled) => [
 ];
 
 const copy = () => navigator.clipboard.write([new ClipboardItem({ "image/png": picture() })]);
-const save = async () => el("a", { download: "answer.png", href: URL.createObjectURL(await picture()) }).click();
+const save = async () => download(await picture(), "answer.png");
 
 /**
  * @param {string} id

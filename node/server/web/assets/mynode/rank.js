@@ -11,7 +11,7 @@ const ownEntry = () => store.board?.entries.find(({ own }) => own);
 /** offer returns a sentence if the node has no rank, and could train on the table that was handed out for the test. */
 function offer() {
   const { board, setup } = store, own = ownEntry();
-  const canTake = own && !own.rank && board?.is_main && !setup?.taken && !savedSettings()["hand-out"];
+  const canTake = own && !own.rank && board?.is_main && !board.last_seen && !setup?.taken && !savedSettings()["hand-out"];
   return canTake && `${board.keeper} hands out a table for this test. Your own file is not deleted.`;
 }
 
@@ -26,7 +26,7 @@ export function rankView() {
       el("p", { class: "small" }, `${own.model}: ${board.is_number ? "MAE" : "accuracy"} ${own.text} on the hidden test`, own.note && `. ${sentence(own.note)}`)]
     : [el("p", { class: "headline" }, "No rank yet"), el("p", { class: "small" }, own.reason && sentence(own.reason))];
   return el("div", { class: "banner" },
-    el("div", null, rank, offer() && el("p", { class: "small" }, offer())),
+    el("div", null, rank, board.last_seen && el("p", { class: "small" }, `${board.keeper} is offline, so no new model is scored.`), offer() && el("p", { class: "small" }, offer())),
     offer() ? takeButton("model") : el("button", { id: "model-board", class: "chip", onclick: goToBoard }, "Leaderboard"));
 }
 

@@ -4,9 +4,7 @@ import { el, styled } from "../ui/dom.js";
 import { count, percent, rowCount } from "../ui/format.js";
 import { bar, line, table } from "../ui/widgets.js";
 
-/** @typedef {{share: number, accuracy: number, rows: number}} Bin the rows with about one probability */
-
-/** @param {{classes: string[], confusion: number[][], sure: Bin[]}} reply of /evaluate */
+/** @param {import("../store/types.js").Evaluation} reply */
 export const errorCharts = ({ classes, confusion, sure }) => el("div", { class: "pictures" },
   el("div", null,
     el("h3", null, "Confusion matrix"),
@@ -17,7 +15,7 @@ export const errorCharts = ({ classes, confusion, sure }) => el("div", { class: 
     el("ul", { class: "shares" }, sure.map(binView)),
     el("p", { class: "muted small" }, "Each bar is the accuracy at that probability. If it ends before its mark, the ensemble is overconfident.")));
 
-/** @param {Bin} bin */
+/** @param {import("../store/types.js").Bin} bin */
 const binView = ({ share, accuracy, rows }) => el("li", null,
   el("span", null, `Probability ${percent(share)}`, el("small", { class: "muted" }, rowCount(rows))),
   bar([[accuracy, "accent"]], [line(share, 0, share, 1)]),

@@ -1,23 +1,25 @@
 // The part of the tab "Scores" that scores the members on a file with true labels.
-import { scoreboard } from "../scoreboard.js";
 import { openTab } from "../shell/tabs.js";
 import { unfold } from "../ui/folds.js";
-import { call, messageOf } from "../store/api.js";
+import { call, download, messageOf } from "../store/api.js";
 import { changeSince, press, recipients } from "../store/press.js";
-import { hasCard, isAlone, redraw, store, watch } from "../store/store.js";
+import { isAlone, redraw, store } from "../store/store.js";
 import { byId, el } from "../ui/dom.js";
 import { FileChoice } from "../ui/filechoice.js";
 import { sentence } from "../ui/format.js";
-import { fieldOf, render } from "../ui/render.js";
+import { hintsIn, warningsIn } from "../ui/notes.js";
+import { onEdit } from "../ui/render.js";
 import { Whose } from "../ui/whose.js";
 import { dropped } from "../ui/upload.js";
+import { banner, prose } from "../ui/widgets.js";
+import { leaderboard, notesOn } from "./chart.js";
 import { errorCharts } from "./confusion.js";
 
 /**
  * @typedef {object} Evaluation
  * @property {import("../store/press.js").Press} press
  * @property {string} target
- * @property {any} [reply] of /evaluate
+ * @property {import("../store/types.js").Evaluation} [reply]
  * @property {string} [problem]
  */
 
@@ -26,8 +28,6 @@ let evaluation;
 const file = new FileChoice("test", () => { evaluation = undefined; });
 const whose = new Whose();
 let target = "";
-
-export const startEvaluation = () => watch(() => store.isOwner && hasCard() && render("evaluation", evaluationView()));
 
 /** @type {import("../shell/drops.js").Taker} */
 export function takeTestFile(drop) {
@@ -44,7 +44,7 @@ async function evaluate() {
   evaluation = mine;
   redraw();
   try {
-    mine.reply = await call(...await file.request("/evaluate", { ...mine.press.options, label: target }));
+    mine.reply = await call(...await file.request("/evaluate", { ...mine.press.options, label: target, report: true }));
     mine.press.revision = store.card.revision; // the node has waited for the weights
   } catch (problem) {
     mine.problem = messageOf(problem);
@@ -52,17 +52,15 @@ async function evaluate() {
   redraw();
 }
 
-/** @param {Event} event */
-function typeTarget(event) {
-  target = fieldOf(event).value;
-  redraw();
-}
+export const evaluationView = () => el("section", { id: "on-file" }, el("details", null,
+  el("summary", null, el("h2", { id: "test-title" }, "Evaluate on a file")),
+  el("div", { id: "evaluation", class: "stack" }, formView())));
 
-const evaluationView = () => [
+const formView = () => [
   el("p", { class: "muted" }, "The file needs the target column", !isAlone() && ", which no teammate gets", "."),
   file.view(),
   el("div", { class: "inline" },
-    el("label", { class: "inline" }, "Target column ", el("input", { id: "column", placeholder: store.card.target, value: target, oninput: typeTarget })),
+    el("label", { class: "inline" }, "Target column ", el("input", { id: "column", placeholder: store.card.target, value: target, ...onEdit((text) => { target = text; }) })),
     whose.view("test-for", "Are these rows from the same place as your table?", "inline")),
   el("div", { class: "press inline" },
     el("button", { id: "test-evaluate", class: !evaluation?.reply && "primary", disabled: !file.isReady, "aria-describedby": "test-recipients", onclick: evaluate }, "Evaluate"),
@@ -79,7 +77,11 @@ function resultView(shown) {
   const change = changeSince(shown.press) || (hasOtherOptions && "your choices above have changed");
   return [
     change && el("p", { id: "test-outdated", class: "banner warn", role: "status" }, `Outdated: ${change}. Evaluate again to update this result.`),
-    scoreboard(reply),
+    reply.verdict && el("p", { class: "headline", role: "status" }, prose(sentence(reply.verdict))),
+    (reply.about || reply.joint.counted > 0) && leaderboard(reply),
+    banner(warningsIn(notesOn(reply))),
+    el("div", { class: "chart-foot" }, hintsIn(notesOn(reply)), reply.report &&
+      el("button", { id: "save-tested", class: "chip", onclick: () => download(new Blob([reply.report ?? ""]), "report.html") }, "Export report")),
     !reply.joint.number && reply.joint.counted > 0 && errorCharts(reply),
   ];
 }

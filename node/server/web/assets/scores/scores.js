@@ -1,27 +1,34 @@
-// The tab "Scores". Most of its modules update their elements themselves.
-import { showLearning } from "../learning.js";
-import { showMarks } from "../marks.js";
+// The tab "Scores".
 import { asksForName, nameForm } from "../mynode/name.js";
 import { tableOffer } from "../mynode/rank.js";
-import { makeRanking } from "../ranking.js";
-import { offerReports } from "../report.js";
-import { showOwnScoreboard } from "../scoreboard.js";
-import { watchTab, whenShown } from "../shell/tabs.js";
-import { canChange, savedSettings, store, watchParts } from "../store/store.js";
-import { outcome } from "../ui/outcome.js";
+import { watchTab } from "../shell/tabs.js";
+import { canChange, hasCard, savedSettings, store } from "../store/store.js";
+import { el } from "../ui/dom.js";
 import { render } from "../ui/render.js";
+import { boardView, withMotion } from "./board.js";
+import { evaluationView } from "./evaluate.js";
+import { ownTableView, startOwnTable } from "./own.js";
+import { exactView, marksView } from "./test.js";
+import { weightsView } from "./weights.js";
 
 export function startScores() {
-  makeRanking();
-  if (!store.isOwner) return;
-  offerReports();
-  whenShown("test", showOwnScoreboard);
-  whenShown("test", showMarks);
-  watchParts(["weights", "connections"], ({ weights }) => weights.worth?.state !== "measuring" && showOwnScoreboard());
-  watchParts(["weights", "labels"], ({ weights, labels }) => showLearning(weights, labels));
-  watchTab("test", () => {
-    const keepsTest = savedSettings().test || savedSettings()["hand-out"];
-    render("above-board", canChange() && [keepsTest && asksForName() && nameForm("board", "to-test"), tableOffer()]);
-    render("action-outcome", outcome("send-rows-outcome"));
-  });
+  startOwnTable();
+  watchTab("test", () => withMotion(() => render("test-tab", tabView())));
+}
+
+function tabView() {
+  const { board, test, weights, labels, isOwner } = store;
+  const keepsTest = savedSettings().test || savedSettings()["hand-out"];
+  return [
+    el("h2", { class: "visually-hidden" }, "Scores"),
+    el("div", { id: "above-board" }, canChange() && [keepsTest && asksForName() && nameForm("board", "to-test"), tableOffer()]),
+    board && boardView(board),
+    isOwner && hasCard() && [
+      test && exactView(test),
+      board !== undefined && test !== undefined && ownTableView(),
+      marksView(),
+      evaluationView(),
+      weights && labels && weightsView(weights, labels),
+    ],
+  ];
 }

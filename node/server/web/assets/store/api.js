@@ -73,10 +73,10 @@ export const call = async (path, body, signal) => learnAdvice(await (await ask(p
  * @param {string} path
  * @param {string} name
  */
-export async function save(path, name) {
-  const href = URL.createObjectURL(await (await ask(path, undefined, "*/*")).blob());
-  Object.assign(document.createElement("a"), { download: name, href }).click();
-}
+export const save = async (path, name) => download(await (await ask(path, undefined, "*/*")).blob(), name);
+
+/** @type {(file: Blob, name: string) => void} */
+export const download = (file, name) => Object.assign(document.createElement("a"), { download: name, href: URL.createObjectURL(file) }).click();
 
 /**
  * patch changes something, and returns the JSON of the reply.

@@ -5,7 +5,7 @@ import { hasCard, store, update } from "./store.js";
 /** @type {Record<string, keyof typeof store>} the part of the store that each event has */
 const parts = {
   card: "card", board: "board", members: "team", weights: "weights", rounds: "rounds", labels: "labels",
-  settings: "setup", sharing: "sharing", tries: "tries", uploads: "uploads",
+  settings: "setup", sharing: "sharing", tries: "tries", uploads: "uploads", test: "test", scores: "scores",
 };
 
 const grace = 5000; // ms; a node with new settings is back sooner

@@ -1,5 +1,5 @@
 // A reply that is too large or too rarely needed for the node's events.
-import { call, messageOf } from "./api.js";
+import { call, messageOf, statusOf } from "./api.js";
 import { redraw, store } from "./store.js";
 
 /** @template T */
@@ -7,7 +7,8 @@ export class Fetched {
   /** @type {T | undefined} */
   value;
   problem = "";
-  /** @type {unknown[]} */
+  isLoading = false;
+  /** @type {unknown[]} those of the last reply */
   inputs = [];
 
   /** @param {string} path */
@@ -15,21 +16,31 @@ export class Fetched {
     this.path = path;
   }
 
+  /** isOfThisNode is false if the node has restarted since the last reply. */
+  get isOfThisNode() {
+    return this.inputs[0] === store.connections;
+  }
+
   /**
    * get returns the last reply. It asks again if the node has restarted, or a part of the store is another one.
+   * A reply may take long, so only one request runs at a time.
    * @param {...unknown} parts
    */
   get(...parts) {
     const inputs = [store.connections, ...parts];
-    if (store.connections && inputs.some((input, i) => input !== this.inputs[i])) this.load(inputs);
+    if (store.connections && !this.isLoading && inputs.some((input, i) => input !== this.inputs[i])) this.load(inputs);
     return this.value;
   }
 
   /** @param {unknown[]} inputs */
   async load(inputs) {
-    this.inputs = inputs;
-    const result = await call(this.path).then((value) => ({ value, problem: "" }), (failure) => ({ value: undefined, problem: messageOf(failure) }));
-    if (this.inputs === inputs) Object.assign(this, result);
+    this.isLoading = true;
+    try {
+      Object.assign(this, { value: await call(this.path), problem: "" });
+    } catch (problem) {
+      if (statusOf(problem) || !this.value) Object.assign(this, { value: undefined, problem: messageOf(problem) }); // else the page says that it is offline
+    }
+    Object.assign(this, { inputs, isLoading: false });
     redraw();
   }
 }

@@ -9,11 +9,13 @@
  * @property {boolean} keepsHere "Predict locally" is ticked in this browser
  * @property {string} wantedTab the one in the URL
  * @property {import("./types.js").Card} card as teammates get it. Until the first reply, it has no columns
- * @property {import("../board.js").Board | null} [board] null if the team has no hidden test
+ * @property {import("./types.js").Board | null} [board] null if the team has no hidden test
  *
  * Only the owner gets these:
  * @property {number} [connections] counts the event streams. Each change of settings begins a new one
  * @property {import("./types.js").Team} [team]
+ * @property {import("./types.js").Board | null} [test] the exact scores on its own hidden test
+ * @property {{models: string, results: number}} [scores] changes when GET /evaluate has another reply
  * @property {import("./types.js").Weights} [weights]
  * @property {import("./types.js").Round[]} [rounds]
  * @property {import("./types.js").Labels} [labels]

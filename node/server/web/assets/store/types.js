@@ -160,8 +160,71 @@
  * @property {number} labels
  * @property {string} reason
  * @property {{node: string, weight: number, counts: number, muted?: boolean}[]} members
- * @property {Parameters<typeof import("../worth.js").showWorth>[0] & {choice?: string, own_part: number}} [worth]
+ * @property {Worth} [worth]
  * @typedef {WeightFields & Noted} Weights
+ *
+ * @typedef {object} Worth
+ * @property {string} state
+ * @property {string} verdict
+ * @property {string} text
+ * @property {string} [advice] the end of text
+ * @property {import("../advice.js").Advice} [fix] the end of advice
+ * @property {number} [rows]
+ * @property {number} [labels_needed]
+ * @property {string} [choice]
+ * @property {number} own_part
+ *
+ * @typedef {{score: number, text: string, interval?: number[], interval_text?: string}} Dot
+ * @typedef {{kind: string, name: string, label: string, model?: string, text: Record<string, string>, dot?: Dot, optional?: boolean}} CellLine
+ * @typedef {{name: string, verdict?: string, metric?: string, metric_alone?: number, metric_together?: number, offline?: boolean}} Gain
+ * @typedef {{share: number, accuracy: number, rows: number}} Bin the rows with about one probability
+ *
+ * @typedef {object} EvaluationFields
+ * @property {string} about
+ * @property {string} verdict
+ * @property {string} [metric]
+ * @property {{counted: number, number?: object}} joint
+ * @property {object} [anyone]
+ * @property {{rank?: number}[] | null} members
+ * @property {string[]} classes
+ * @property {number[][]} confusion
+ * @property {Bin[]} sure
+ * @property {{code: string, text: string, severity: string}[]} [findings]
+ * @property {import("../advice.js").Advice[]} [advice]
+ * @property {Gain[]} [gains]
+ * @property {{columns: {title: string, label: string, optional?: boolean}[], lines: CellLine[], remarks?: string[], gains?: string[][]}} cells
+ * @property {string} [report]
+ * @typedef {EvaluationFields & Noted} Evaluation
+ *
+ * @typedef {object} Entry one member on a Board
+ * @property {string} node
+ * @property {string} name
+ * @property {string} model
+ * @property {number} [rank]
+ * @property {number} tries
+ * @property {number} figure
+ * @property {number[]} [interval]
+ * @property {string} text
+ * @property {string} [reason]
+ * @property {string} [note]
+ * @property {boolean} [away]
+ * @property {boolean} [own]
+ *
+ * @typedef {{figure: number, text: string, models?: number, answer?: string}} Reference
+ *
+ * @typedef {object} Board the leaderboard of a hidden test
+ * @property {string} keeper
+ * @property {string} [keeper_id]
+ * @property {string} [last_seen] only if the keeper is offline
+ * @property {string} target
+ * @property {number} rows
+ * @property {boolean} is_number
+ * @property {boolean} is_main
+ * @property {Entry[]} entries
+ * @property {string} [note]
+ * @property {Reference} [together]
+ * @property {string} [why_no_together]
+ * @property {Reference} [always]
  *
  * @typedef {object} Round
  * @property {string} id

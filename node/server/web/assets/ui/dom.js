@@ -52,17 +52,6 @@ function build(element, attributes, children) {
 }
 
 /**
- * fill replaces what an element holds. If a button in it had the focus, its successor gets it.
- * @param {string} id
- * @param {...unknown} children
- */
-export function fill(id, ...children) {
-  const focused = document.activeElement?.id;
-  byId(id).replaceChildren(...content(children));
-  if (focused && document.activeElement === document.body) byId(focused)?.focus({ preventScroll: true });
-}
-
-/**
  * place puts an element over a drawing: 0 is left and top, 1 is right and bottom.
  * @template {HTMLElement} E
  * @param {E} element

@@ -6,8 +6,9 @@ const digits = new Intl.NumberFormat("en", { maximumSignificantDigits: 4, useGro
 /** @type {(x: number) => string} */
 export const number = (x) => (Number.isInteger(x) ? String(x) : digits.format(x));
 
-/** @type {(x: number, decimals?: number) => string} */
-export const percent = (x, decimals = 0) => `${Number((100 * x).toFixed(decimals))}%`;
+/** @type {(x: number, decimals?: number) => string} rounds a half to the even side, as the node does */
+export const percent = (x, decimals = 0) =>
+  `${(100 * x).toLocaleString("en", /** @type {{}} */ ({ maximumFractionDigits: decimals, roundingMode: "halfEven", useGrouping: false }))}%`;
 
 /** @type {(n: number) => string} */
 export const count = (n) => n.toLocaleString("en");

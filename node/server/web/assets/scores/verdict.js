@@ -1,0 +1,64 @@
+// What the scores on this node's own table come to: whether the team beats its model, and who is best.
+import { el } from "../ui/dom.js";
+import { sentence } from "../ui/format.js";
+import { prose } from "../ui/widgets.js";
+import { metricNames } from "./plot.js";
+
+/**
+ * @typedef {import("../store/types.js").Evaluation} Evaluation
+ * @typedef {import("../store/types.js").Worth} Worth
+ */
+
+/** @type {Record<string, string>} by the node's verdict, or by its state until it has one */
+const answers = { better: "Yes.", worse: "No.", unknown: "Not clear.", measuring: "Not measured yet.", "not measured": "Not measured." };
+
+const onEnsemble = ["team_is_best", "alone_is_best"];
+const inHeadlines = [...onEnsemble, "better", "worse", "cannot_tell", "best_member", "no_best_member", "no_rows"];
+
+/**
+ * @param {string} id
+ * @param {string} question
+ * @param {{text: string, verdict?: string}} answer
+ * @param {unknown} reason
+ */
+const headline = (id, question, { text, verdict = "" }, reason) => el("div", { id },
+  el("p", { class: "headline" }, question, " ", el("strong", { class: "verdict", "data-verdict": verdict }, text)),
+  el("p", { class: "muted" }, reason));
+
+/**
+ * worthView says whether the team beats this node's model. The node decides that.
+ * @param {Worth} worth
+ * @param {Evaluation} [reply] on the same rows
+ */
+export function worthView(worth, reply) {
+  const verdict = worth.state === "measured" ? worth.verdict : worth.state;
+  const whole = worth.rows ? `${worth.text.split(". ")[0]}.` : worth.advice ?? worth.text; // the second sentence repeats the verdict
+  const reason = whole.replace(worth.fix?.text ?? "", "").replace(/\s+\.?$/, "");
+  const more = worth.rows ? reply?.findings?.filter(({ code }) => onEnsemble.includes(code)) ?? [] : [];
+  return headline("worth", "Does the team beat your model?", { text: answers[verdict], verdict },
+    prose([reason && sentence(reason), ...more.map(({ text }) => text)].join(" ")));
+}
+
+/**
+ * bestView names the member with the first rank. A node that is alone gets its score.
+ * @param {Evaluation} reply
+ */
+export function bestView({ members, cells, findings = [], metric = "" }) {
+  const ranked = members?.filter(({ rank }) => rank) ?? [];
+  const best = cells.lines.find(({ kind }) => kind === "member");
+  if (!best?.dot || ranked.length === 0) return undefined;
+  const { text, interval_text: interval } = best.dot, score = `${metricNames[metric]} ${text}`;
+  if (members?.length === 1) return headline("best", "Your model:", { text: score }, interval && `The 95% CI is ${interval}.`);
+  const has = (/** @type {string} */ code) => findings.some((finding) => finding.code === code);
+  const lead = has("best_member") ? "a clear lead" : has("no_best_member") ? "but its lead may be luck" : "among those online";
+  return ranked.length > 1 && headline("best", "Best member:", { text: best.label, verdict: has("best_member") ? "better" : "" }, `${score}, ${lead}.`);
+}
+
+/**
+ * restOfVerdict returns those sentences of the node's verdict that the headlines lack.
+ * @param {Evaluation} reply
+ * @returns {import("../ui/notes.js").Note[]}
+ */
+export const restOfVerdict = ({ verdict, findings = [] }) => findings
+  .filter(({ code, text }) => verdict.includes(text) && !inHeadlines.includes(code))
+  .map(({ text, severity }) => ({ text, isHint: severity === "hint" }));
