@@ -122,7 +122,7 @@ func areRanges(cells []string) bool {
 }
 
 // dateForm chooses the date layout. If both day-first and month-first fit, and the dates show neither, it guesses the one
-// under which the rows are in chronological order.
+// that makes them the months of a year, or else the one under which the rows are in chronological order.
 func (e *evidence) dateForm() (f Form, sure bool) {
 	best := e.candidates[0]
 	sure = true
@@ -132,7 +132,9 @@ func (e *evidence) dateForm() (f Form, sure bool) {
 		best = e.candidates[i]
 	}
 	isGuessed := bothFit && e.order.shown() == NoOrder
-	if isGuessed {
+	if monthly := e.order.monthly(); isGuessed && monthly == DayFirst {
+		best = e.candidates[i]
+	} else if isGuessed && monthly == NoOrder {
 		o := e.candidates[i]
 		sure = e.dates > 5 && (best.inOrder() != o.inOrder() || best.inOrder() && max(best.step, o.step) > 3*min(best.step, o.step))
 		if sure && (!best.inOrder() || o.inOrder() && o.step < best.step) {

@@ -124,8 +124,16 @@ func (e *orderEvidence) see(cell string) {
 
 // shown returns the order that the dates show, or NoOrder if they show neither or both.
 func (e *orderEvidence) shown() DateOrder {
-	byMonths := orderOf(e.isMonthly(e.firsts, e.seconds), e.isMonthly(e.seconds, e.firsts))
-	return cmp.Or(e.shownByDays(), byMonths)
+	if !e.hasSeveralYears {
+		return e.shownByDays()
+	}
+	return cmp.Or(e.shownByDays(), e.monthly())
+}
+
+// monthly returns the order that makes the dates the firsts of months or quarters. Read the other way round, they would all
+// be in the first twelve days of January. Within one year that is possible, so the order is then only a guess.
+func (e *orderEvidence) monthly() DateOrder {
+	return orderOf(areMonthly(e.firsts, e.seconds), areMonthly(e.seconds, e.firsts))
 }
 
 // shownByDays is like shown, but counts only days over 12.
@@ -143,10 +151,9 @@ func orderOf(isDayFirst, isMonthFirst bool) DateOrder {
 	return MonthFirst
 }
 
-// isMonthly reports whether the dates are the firsts of months or quarters in several years. Read the other way round, they
-// would all be in the first twelve days of January. Within one year that is plausible, and so it is for a few days at New Year.
-func (e *orderEvidence) isMonthly(days, months numberSet) bool {
+// areMonthly needs a month in autumn, since a few days at New Year are as likely as a few months.
+func areMonthly(days, months numberSet) bool {
 	const quarters, october = 4, 10
 	reachesAutumn := setOf(october) <= months && months < overTwelve
-	return e.hasSeveralYears && days == setOf(1) && bits.OnesCount16(uint16(months)) >= quarters && reachesAutumn
+	return days == setOf(1) && bits.OnesCount16(uint16(months)) >= quarters && reachesAutumn
 }

@@ -292,3 +292,16 @@ func TestSettlingDatesLeavesTheCallersRows(t *testing.T) {
 		t.Errorf("the row has become %q", given)
 	}
 }
+
+func TestOneSortedYearOfMonthsIsNotReadAsJanuary(t *testing.T) {
+	own := builtIn("2006-1-2")
+	for _, layout := range []string{"01/02/2006", "02/01/2006"} {
+		asked, err := frontEnds["file"](cardWith(own), firstsOfMonths(layout)[:10]) // March to December
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := received(asked, own); got != "2022-03-01" {
+			t.Errorf("%s: the node reads %s", layout, got)
+		}
+	}
+}
