@@ -78,9 +78,11 @@ func (w *walk) flipSwitch(name string) {
 	w.click("#to-privacy")
 	isOnlyTheBox := name == "here" && w.eval(`Boolean(document.getElementById("switch-here-node"))`) == "true"
 	w.click("#switch-" + name + " input")
-	if !isOnlyTheBox {
-		w.settle("#switch-" + name + "-outcome")
+	if isOnlyTheBox {
+		w.agree()
+		return
 	}
+	w.settle("#switch-" + name + "-outcome")
 }
 
 func (w *walk) tickBox() {
