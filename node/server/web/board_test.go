@@ -268,3 +268,15 @@ func TestExactScoresAreThoseOfTheLeaderboard(t *testing.T) {
 	p.look("exact-scores")
 	p.clean()
 }
+
+func TestStudentSeesHerOwnTestBesideTheTeachers(t *testing.T) {
+	teacher, _ := startClass(t)
+	c := contestant(t, "bo", 9)
+	c.HiddenTest.Test = hiddenTest(t, c.Model.Card())
+	p := open(t, startNode(t, c, []*node.Node{teacher}).WebUILink())
+	p.click("#to-test")
+	p.see("#board-title", "teacher’s hidden test")
+	p.see("#exact tbody", "teacher")
+	p.see("#marks-list", "running")
+	p.clean()
+}

@@ -155,7 +155,7 @@ func TestAHiddenTabClosesItsStream(t *testing.T) {
 }
 
 func TestMapAndScoreboardOfStudentLoadOnlyOnRequest(t *testing.T) {
-	_, student := startClass(t)
+	teacher, student := startClass(t)
 	p := open(t, student.WebUILink())
 	p.wait(`document.getElementById("map-draw").offsetParent`)
 	p.look("the map is offered")
@@ -165,6 +165,12 @@ func TestMapAndScoreboardOfStudentLoadOnlyOnRequest(t *testing.T) {
 	p.look("the scoreboard is folded")
 	p.typeInto("#scores summary", "\r")
 	p.see("#scoreboard", "teacher")
+	startNode(t, contestant(t, "late-bo", 9), []*node.Node{teacher})
+	p.see("#ranking", "late-bo")
+	p.see("#scores-outdated", "Outdated")
+	p.holds(`!document.getElementById("scoreboard").textContent.includes("late-bo")`)
+	p.click("#scores-outdated button")
+	p.see("#scoreboard tbody", "late-bo")
 	p.click("#to-ask")
 	p.holds(`!document.getElementById("map-say")`)
 	p.typeInto("#map-draw", "\r")
