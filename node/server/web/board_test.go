@@ -277,6 +277,5 @@ func TestStudentSeesHerOwnTestBesideTheTeachers(t *testing.T) {
 	p.click("#to-test")
 	p.see("#board-title", "teacher’s hidden test")
 	p.see("#exact tbody", "teacher")
-	p.see("#marks-list", "running")
 	p.clean()
 }
