@@ -90,6 +90,7 @@ func (c Config) isRemoteStudent() bool {
 
 func (c Config) labelsConfig() labels.Config {
 	config := labels.Config{
+		Target:      ml.ColumnKey(c.Model.Card().Target),
 		From:        c.LabelsFrom,
 		Drop:        slices.Clone(c.Drop),
 		Persons:     c.personColumns(),

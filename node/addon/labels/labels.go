@@ -38,9 +38,10 @@ type Store struct {
 
 	mu       sync.Mutex // guards the fields below
 	own      []Packed
-	sample   []Row         // up to MaxRows of this node's rows, without the columns in s.config.Drop
-	shared   []Row         // like sample, but only of the rows that members can fetch, and the columns of models
-	models   []input.Names // the features of the team's models
+	aside    map[string][]Packed // the rows for other targets, by Config.Target: they are only kept
+	sample   []Row               // up to MaxRows of this node's rows, without the columns in s.config.Drop
+	shared   []Row               // like sample, but only of the rows that members can fetch, and the columns of models
+	models   []input.Names       // the features of the team's models
 	audience audience
 	others   map[identity.ID]*owner
 	teachers *team.Named // the nodes that s.from stands for
@@ -58,8 +59,8 @@ func Open(folder *state.Folder, c Config, log *slog.Logger) (*Store, error) {
 	if !slices.Contains(s.from, team.Me) {
 		s.from = append([]string{team.Me}, s.from...)
 	}
-	var err error
-	if s.own, err = readRows(folder, labelsFile, log); err != nil {
+	err := s.load()
+	if err != nil {
 		return nil, err
 	}
 	if s.audience, err = readAudience(folder); err != nil {
@@ -72,6 +73,8 @@ func Open(folder *state.Folder, c Config, log *slog.Logger) (*Store, error) {
 
 // Config holds the user's settings for labelled rows.
 type Config struct {
+	Target string // ml.ColumnKey of the column that the node predicts, or "" if that has no name
+
 	From []string // whose labels this node uses: "me", "members", names or ids
 	Drop []string // columns to remove from this node's rows
 

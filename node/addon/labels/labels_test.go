@@ -220,3 +220,39 @@ func TestAMovedImageGetsItsNewLabel(t *testing.T) {
 		}
 	}
 }
+
+func TestRowsCountOnlyForTheTargetThatTheyWereGivenFor(t *testing.T) {
+	_, folder := open(t, t.TempDir())
+	const old = `{"features":{"x":1},"label":"1","scope":"team"}` + "\n" // without a target
+	if err := os.WriteFile(folder.Path("labels.jsonl"), []byte(old), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	predict := func(target string, want ...string) *labels.Store {
+		t.Helper()
+		l, err := labels.Open(folder, labels.Config{Target: target}, slog.New(slog.DiscardHandler))
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got []string
+		own, _ := l.TrainingRows()
+		for _, row := range own {
+			got = append(got, row.Label)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("the labels for %s are %q, want %q", target, got, want)
+		}
+		return l
+	}
+	predict("survived", "1")
+	l := predict("quality")
+	if err := errors.Join(add(l, []labels.Row{row(1, "7")}), l.Share(""), add(l, []labels.Row{row(2, "8")}), l.Undo()); err != nil {
+		t.Fatal(err)
+	}
+	if shared := predict("survived", "1").Labels().Shared; shared > 0 {
+		t.Errorf("the consent for another target shares %d rows", shared)
+	}
+	if err := predict("quality", "7").Clear(); err != nil {
+		t.Fatal(err)
+	}
+	predict("survived")
+}

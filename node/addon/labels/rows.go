@@ -1,17 +1,12 @@
 package labels
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io/fs"
-	"log/slog"
 	"maps"
 	"slices"
 
-	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/ml/rowmatch"
 )
@@ -25,9 +20,8 @@ type Row struct {
 }
 
 const (
-	maxStored  = 20_000 // limit on the labelled rows that a node stores
-	MaxRows    = 1000   // size of the sample that a node uses and shares
-	labelsFile = "labels.jsonl"
+	maxStored = 20_000 // limit on the labelled rows that a node stores
+	MaxRows   = 1000   // size of the sample that a node uses and shares
 )
 
 // Key identifies a row by its features. These include apartColumn, which separates rows that became equal through --drop.
@@ -69,22 +63,7 @@ func (p Packed) unpack() Row {
 	if p.originals != "" {
 		_ = json.Unmarshal([]byte(p.originals), &row.Originals)
 	}
-	return storedRow{row, p.scope}.row()
-}
-
-// A storedRow is a line of labelsFile.
-type storedRow struct {
-	rowJSON
-	Scope scope `json:"scope"`
-}
-
-func (stored storedRow) row() Row {
-	row := stored.rowJSON.row()
-	row.scope = localScope
-	if stored.Scope == teamScope || stored.Scope == scoringScope { // only a row that says so may leave
-		row.scope = stored.Scope
-	}
-	return row
+	return storedRow{rowJSON: row, Scope: p.scope}.row()
 }
 
 // Key returns the same key as Row.Key.
@@ -155,57 +134,4 @@ func stableSample[R labelled](rows []R, n int) []R {
 		all = append(firsts, rest...)
 	}
 	return all[:min(n, len(all))]
-}
-
-// writeRows writes one line of JSON for each row.
-func (s *Store) writeRows(file string, rows []Packed) error {
-	size := 0
-	for _, row := range rows {
-		size += len(row.key) + len(row.Label) + len(`{"features":,"label":"","scope":"scoring"} `)
-	}
-	lines := bytes.NewBuffer(make([]byte, 0, size))
-	for _, row := range rows {
-		label, _ := json.Marshal(row.Label) // cannot fail for a string
-		fmt.Fprintf(lines, "{\"features\":%s,\"label\":%s", row.key, label)
-		if row.originals != "" {
-			lines.WriteString(`,"originals":` + row.originals)
-		}
-		fmt.Fprintf(lines, ",\"scope\":%q}\n", row.scope)
-	}
-	return writeFile(s.folder, file, lines.Bytes())
-}
-
-func writeFile(folder *state.Folder, file string, data []byte) error {
-	if err := folder.Write(file, data); err != nil {
-		return fmt.Errorf("saving the labelled rows failed, so nothing has changed: %w", err)
-	}
-	return nil
-}
-
-// readFile treats a missing file as an empty one.
-func readFile(folder *state.Folder, file string) ([]byte, error) {
-	data, err := folder.ReadFile(file)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("cannot read this node's labelled rows: %w", err)
-	}
-	return data, nil
-}
-
-func readRows(folder *state.Folder, file string, log *slog.Logger) ([]Packed, error) {
-	data, err := readFile(folder, file)
-	if err != nil {
-		return nil, err
-	}
-	var rows []Packed
-	line := 0
-	for text := range bytes.Lines(data) {
-		line++
-		var row storedRow
-		if err := json.Unmarshal(text, &row); err != nil || row.Label == "" {
-			log.Warn("skipping a damaged labelled row", "file", folder.Path(file), "line", line)
-			continue
-		}
-		rows = append(rows, row.row().Pack())
-	}
-	return distinct(rows, Packed.Key), nil
 }

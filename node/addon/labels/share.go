@@ -124,7 +124,7 @@ func (s *Store) Share(version string) error {
 	if err := s.setAudience(columns); err != nil {
 		return err
 	}
-	before, err := readRows(s.folder, undoFile, s.log)
+	before, err := s.readRows(undoFile)
 	if err != nil {
 		return err
 	}

@@ -79,7 +79,7 @@ func (s *Store) scopeOf(row Packed) scope {
 // setAudience saves the current team and the columns that it gets. It ends all that was shared with another team, also
 // in the undo point. The caller must hold s.mu.
 func (s *Store) setAudience(columns []string) error {
-	before, err := readRows(s.folder, undoFile, s.log)
+	before, err := s.readRows(undoFile)
 	if err != nil {
 		return err
 	}

@@ -66,25 +66,27 @@ func (s *Store) Undo() error {
 	if !state.Exists(s.folder.Path(undoFile)) {
 		return ErrNoUndo
 	}
-	rows, err := readRows(s.folder, undoFile, s.log)
+	rows, err := s.readRows(undoFile)
 	if err != nil {
 		return err
 	}
-	return s.replaceWithoutUndo(rows)
+	if err := s.replace(rows); err != nil {
+		return err
+	}
+	return os.RemoveAll(s.folder.Path(undoFile))
 }
 
-// Clear deletes all labelled rows of this node.
+// Clear deletes all labelled rows of this node, for any target.
 func (s *Store) Clear() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if err := s.recoverUndo(); err != nil {
 		return err
 	}
-	return s.replaceWithoutUndo([]Packed{})
-}
-
-func (s *Store) replaceWithoutUndo(own []Packed) error {
-	if err := s.replace(own); err != nil {
+	aside := s.aside
+	s.aside = nil
+	if err := s.replace([]Packed{}); err != nil {
+		s.aside = aside
 		return err
 	}
 	return os.RemoveAll(s.folder.Path(undoFile))
