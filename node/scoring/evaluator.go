@@ -298,7 +298,7 @@ func (e *Evaluator) Leaderboard(o consensus.Options) *api.Evaluation {
 		notes = append(notes, note.HeldTogether.With("persons", e.Table.Persons != nil))
 	}
 	board := r.Leaderboard(o.Method, o.For, notes...)
-	if board.Unasked != nil && r.Remedy != nil {
+	if (board.Unasked != nil || r.WouldGainFromTable()) && r.Remedy != nil {
 		board.Advice = append(board.Advice, *r.Remedy)
 	}
 	if e.Here {

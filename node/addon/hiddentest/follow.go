@@ -28,20 +28,29 @@ const (
 // Leaderboard returns the leaderboard that this node shows: see boardOwner. It returns nil if none is available, or if
 // the audience may not see it.
 func (c *Contest) Leaderboard(ctx context.Context, to Audience) *api.Board {
-	return c.leaderboardOf(ctx, c.boardOwner(c.team.CurrentView()), to)
+	return c.askBoard(ctx, to).board
 }
 
-func (c *Contest) leaderboardOf(ctx context.Context, owner identity.ID, to Audience) *api.Board {
-	switch {
-	case owner == c.team.CurrentView().Self.ID, owner == "" && to == Owner && c.scorekeeper != nil:
-		return c.markOwn(c.scorekeeper.board(to), to)
-	case owner != "":
-		ctx, cancel := c.team.Cluster.WithTimeout(ctx, owner, 10*time.Second)
+// A boardReply is what the leaderboard's owner has said.
+type boardReply struct {
+	owner     identity.ID // empty if there is none
+	board     *api.Board
+	hasFailed bool // it has said nothing
+}
+
+func (c *Contest) askBoard(ctx context.Context, to Audience) (reply boardReply) {
+	v := c.team.CurrentView()
+	switch reply.owner = c.boardOwner(v); {
+	case reply.owner == v.Self.ID, reply.owner == "" && to == Owner && c.scorekeeper != nil:
+		reply.board = c.markOwn(c.scorekeeper.board(to), to)
+	case reply.owner != "":
+		ctx, cancel := c.team.Cluster.WithTimeout(ctx, reply.owner, 10*time.Second)
 		defer cancel()
-		text, _ := c.team.Cluster.Ask(ctx, owner, topicBoard, []byte(to)) // after an error there is no text, and so no leaderboard
-		return c.markOwn(parseBoard(text), to)
+		text, err := c.team.Cluster.Ask(ctx, reply.owner, topicBoard, []byte(to))
+		reply.board = c.markOwn(parseBoard(text), to)
+		reply.hasFailed = err != nil
 	}
-	return nil
+	return reply
 }
 
 // boardOwner returns whose leaderboard this node shows, or "" if that member is offline or there is none. A node with a hidden
@@ -73,9 +82,8 @@ func (c *Contest) markOwn(board *api.Board, to Audience) *api.Board {
 	return board
 }
 
-// follow calls show with the result of Leaderboard and its owner, now and after each change, until ctx ends. It may repeat
-// a leaderboard.
-func (c *Contest) follow(ctx context.Context, to Audience, show func(identity.ID, *api.Board)) {
+// follow calls show with the leaderboard, now and after each change, until ctx ends. It may repeat a leaderboard.
+func (c *Contest) follow(ctx context.Context, to Audience, show func(boardReply)) {
 	for ctx.Err() == nil {
 		v := c.team.CurrentView()
 		if owner := c.boardOwner(v); owner != "" && owner != v.Self.ID {
@@ -84,16 +92,15 @@ func (c *Contest) follow(ctx context.Context, to Audience, show func(identity.ID
 		if ctx.Err() != nil { // a request would still be counted
 			return
 		}
-		owner := c.boardOwner(c.team.CurrentView())
-		if board := c.leaderboardOf(ctx, owner, to); ctx.Err() == nil {
-			show(owner, board)
+		if reply := c.askBoard(ctx, to); ctx.Err() == nil {
+			show(reply)
 			sleep(ctx, checkInterval)
 		}
 	}
 }
 
 // followMember shows each new leaderboard of owner, until a request fails or boardOwner changes.
-func (c *Contest) followMember(ctx context.Context, owner identity.ID, to Audience, show func(identity.ID, *api.Board)) {
+func (c *Contest) followMember(ctx context.Context, owner identity.ID, to Audience, show func(boardReply)) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go func() {
@@ -113,7 +120,7 @@ func (c *Contest) followMember(ctx context.Context, owner identity.ID, to Audien
 		if text, err = io.ReadAll(io.LimitReader(z, maxBoardBytes)); err != nil {
 			return
 		}
-		show(owner, c.markOwn(parseBoard(text), to))
+		show(boardReply{owner: owner, board: c.markOwn(parseBoard(text), to)})
 	}
 }
 

@@ -13,55 +13,75 @@ import (
 // lastBoardFile, in the state directory, has the teammate's leaderboard that the web UI has shown last.
 const lastBoardFile = "last-board.json"
 
-// A shownBoard is a leaderboard for the web UI of this node's owner.
+// A shownBoard is a leaderboard for the web UI.
 type shownBoard struct {
 	*api.Board
 	KeeperID identity.ID `json:"keeper_id"`
 	LastSeen time.Time   `json:"last_seen,omitzero"` // set if the leaderboard's owner is offline: until then, it was current
 }
 
-// followForOwner is like follow, but while the leaderboard's owner is offline, it shows the last one that came. Guests get
-// no such copy, since only that member can say what they may see.
+func (r boardReply) shown() *shownBoard {
+	if r.board == nil {
+		return nil
+	}
+	return &shownBoard{Board: r.board, KeeperID: r.owner}
+}
+
+// followForGuest is like follow, but while the leaderboard's owner is offline, it shows the last one of this stream. A new
+// guest gets no copy, since only that member can say what guests may see.
+func (c *Contest) followForGuest(ctx context.Context, show func(*shownBoard)) {
+	var last *shownBoard
+	c.follow(ctx, Guests, func(reply boardReply) {
+		if !c.standsIn(last, reply) {
+			last = reply.shown()
+		} else if last.LastSeen.IsZero() {
+			last.LastSeen = time.Now()
+		}
+		show(last)
+	})
+}
+
+// followForOwner is like followForGuest, but its last leaderboard outlasts the stream and the node.
 func (c *Contest) followForOwner(ctx context.Context, show func(*shownBoard)) {
 	var current *shownBoard // a teammate's
 	defer func() { c.keepBoard(current) }()
-	c.follow(ctx, Members, func(keeper identity.ID, board *api.Board) {
-		if c.standsIn(c.lastBoard.Load(), keeper, board) {
+	c.follow(ctx, Members, func(reply boardReply) {
+		if c.standsIn(c.lastBoard.Load(), reply) {
 			c.keepBoard(current)
 			current = nil
 			show(c.lastBoard.Load())
 			return
 		}
-		var shown *shownBoard
-		if board != nil {
-			shown = &shownBoard{Board: board, KeeperID: keeper}
-		}
-		if current = shown; current == nil || keeper == c.team.CurrentView().Self.ID {
+		if current = reply.shown(); current == nil || reply.owner == c.team.CurrentView().Self.ID {
 			current = nil
 			c.forgetBoard()
 		}
 		c.keepBoard(current)
-		show(shown)
+		show(reply.shown())
 	})
 }
 
-// standsIn reports whether last takes the place of the leaderboard that keeper has just given, which may be nil. That of a
-// class does not give way to another member's.
-func (c *Contest) standsIn(last *shownBoard, keeper identity.ID, board *api.Board) bool {
+// standsIn reports whether last takes the place of a reply. The leaderboard of a class does not give way to another member's.
+func (c *Contest) standsIn(last *shownBoard, reply boardReply) bool {
 	switch {
-	case last == nil:
+	case last == nil || !c.isTeammate(last.KeeperID):
 		return false
-	case keeper == last.KeeperID:
-		return board == nil
+	case reply.owner == last.KeeperID:
+		return reply.hasFailed
 	}
 	m := c.team.CurrentView().Member(last.KeeperID)
 	isAway := m == nil || !m.Online || m.CardPending
-	return isAway && (board == nil || last.IsMain && c.Offered == nil)
+	return isAway && (reply.board == nil || last.IsMain && c.Offered == nil)
+}
+
+// isTeammate is false for a member that has left, and for all once this node is removed.
+func (c *Contest) isTeammate(id identity.ID) bool {
+	return c.team.Cluster.IsKnownMember(id) && c.team.Cluster.RemovedBy() == ""
 }
 
 // keepBoard saves a teammate's leaderboard, if there is one, as current until now.
 func (c *Contest) keepBoard(board *shownBoard) {
-	if board == nil || !c.team.Cluster.IsKnownMember(board.KeeperID) {
+	if board == nil || !c.isTeammate(board.KeeperID) {
 		return
 	}
 	last := *board
@@ -85,7 +105,7 @@ func (c *Contest) loadBoard() {
 		c.lastBoard.Store(&last)
 	}
 	c.team.Watch(func(context.Context, *team.View) {
-		if last := c.lastBoard.Load(); last != nil && !c.team.Cluster.IsKnownMember(last.KeeperID) {
+		if last := c.lastBoard.Load(); last != nil && !c.isTeammate(last.KeeperID) {
 			c.forgetBoard()
 		}
 	})

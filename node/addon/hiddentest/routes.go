@@ -11,7 +11,6 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"caucus/cluster/identity"
 	"caucus/node/api"
 	"caucus/node/scoring/report"
 	"caucus/node/server"
@@ -78,7 +77,7 @@ func (s routes) ownTestFeed(ctx context.Context, send func(string, any) bool) {
 // guestFeed adds the leaderboard to /events/public.
 func (s routes) guestFeed(c *gin.Context) server.Feed {
 	return func(ctx context.Context, send func(string, any) bool) {
-		s.test.follow(ctx, Guests, func(_ identity.ID, board *api.Board) {
+		s.test.followForGuest(ctx, func(board *shownBoard) {
 			if send("board", board) && board != nil {
 				s.CountSent(c, api.SentBoards, 1)
 			}

@@ -77,6 +77,12 @@ func (r *Result) addVerdict() {
 	w.Text = found.Join()
 }
 
+// WouldGainFromTable reports whether the verdict is not clear, and rests on fewer labelled rows than the table has.
+func (r *Result) WouldGainFromTable() bool {
+	_, about := r.scoredRows()
+	return about == note.OnLabelled && r.Own.Verdict == api.Unknown && r.TableRows > len(r.Labelled)
+}
+
 // labelsNeeded returns how many more rows the user must label for a verdict, or 0 if that is not what it lacks.
 func (r *Result) labelsNeeded() int {
 	switch w := r.Own.Worth; {

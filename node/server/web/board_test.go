@@ -204,7 +204,8 @@ func TestLastLeaderboardStaysWhenTheTeacherStops(t *testing.T) {
 	ana.seeTask("ana predicts Survived")
 	ana.wait(hasFocus("#data-outcome"))
 	guest := openInFront(t, "http://localhost:"+teacher.port)
-	for _, p := range []*page{ana.page, guest, teacher.page} {
+	anasGuest := openInFront(t, "http://localhost:"+ana.port)
+	for _, p := range []*page{ana.page, guest, anasGuest, teacher.page} {
 		p.click("#to-test")
 		p.see("#references", "Ensemble of 2")
 		p.holds(`!document.getElementById("board-offline").textContent`)
@@ -216,13 +217,13 @@ func TestLastLeaderboardStaysWhenTheTeacherStops(t *testing.T) {
 	teacher.stop()
 	expectOffline := func(p *page) {
 		t.Helper()
-		p.see("#board-offline", "Offline.")
+		p.see("#board-offline", "This leaderboard is from ")
 		p.wait(onScreen("#board-offline") + ` && !document.querySelector("#save-board, #scores[open]")`)
 		if got := p.eval(figures); got != live {
 			t.Errorf("the leaderboard is %s, want %s", got, live)
 		}
 	}
-	for _, p := range []*page{teacher.page, guest, ana.page} {
+	for _, p := range []*page{teacher.page, guest, anasGuest, ana.page} {
 		expectOffline(p)
 	}
 	teacher.holds(`document.fullscreenElement?.id === "board"`)
@@ -269,13 +270,17 @@ func TestExactScoresAreThoseOfTheLeaderboard(t *testing.T) {
 	p.clean()
 }
 
-func TestStudentSeesHerOwnTestBesideTheTeachers(t *testing.T) {
-	teacher, _ := startClass(t)
+func TestRemovedStudentLeavesEveryLeaderboard(t *testing.T) {
+	teacher, ana := startClass(t)
 	c := contestant(t, "bo", 9)
 	c.HiddenTest.Test = hiddenTest(t, c.Model.Card())
-	p := open(t, startNode(t, c, []*node.Node{teacher}).WebUILink())
-	p.click("#to-test")
-	p.see("#board-title", "teacher’s hidden test")
-	p.see("#exact tbody", "teacher")
-	p.clean()
+	bo := openInFront(t, startNode(t, c, []*node.Node{teacher}).WebUILink())
+	bo.see("#board-title", "teacher’s hidden test")
+	bo.see("#exact tbody", "ana") // his own
+	removed := openInFront(t, ana.WebUILink())
+	removed.see("#ranking .own", "ana")
+
+	openInFront(t, teacher.WebUILink()).eval(`void import("./store/api.js").then(({ remove }) => remove("/members/ana"))`)
+	bo.wait(`["exact", "ranking"].map((id) => document.getElementById(id).textContent).every((text) => text.includes("bo") && !text.includes("ana"))`)
+	removed.wait(`!document.getElementById("board")`)
 }

@@ -95,6 +95,7 @@ func TestScoresCountDownTheLabelledRowsThatAVerdictNeeds(t *testing.T) {
 	p.see("#worth", "On 20 of your own rows")
 	p.see("#scoreboard tbody", "bo")
 	p.wait(`!document.getElementById("labels-needed")`)
+	p.wait(`document.querySelector("#worth .verdict").textContent === "Not clear." === document.getElementById("action").textContent.includes("send them")`)
 	p.clean()
 }
 
@@ -108,7 +109,7 @@ func TestResultOfAFileIsExportedWithoutSendingItAgain(t *testing.T) {
 	p.see("#tested", "14 rows")
 	p.look("file-result")
 	sent := len(bo.rowsWith(planted))
-	report := p.download("#save-tested", "report.html")
+	report := p.download("#save-tested", "file-report.html")
 	if !strings.Contains(report, "the 14 rows of your file") || !strings.Contains(report, "<th>bo") || strings.Contains(report, planted) {
 		t.Errorf("the report is %s", report)
 	}

@@ -69,7 +69,7 @@ export const sentences = {
 
   choose_truth: () => `Choose one under ${target}.`,
   delete_labels: () => "To delete them all, press “Delete all labelled rows” under “Privacy”.",
-  predict_here: () => `To keep them on this machine, turn on ${here} under “Privacy”.`,
+  predict_here: () => `To keep them on this machine, turn on ${here} for the whole node, under “Privacy”.`,
 
   use_upstream: () => "A Flask app cannot be joined.",
   close_tunnel: () => `Turn off ${tunnel}.`,

@@ -67,7 +67,7 @@ const toggleFullScreen = () => (document.fullscreenElement ? document.exitFullsc
  */
 function whyOld({ keeper, last_seen: seen }) {
   if (seen) return `${keeper} is not connected, so nothing is scored. This leaderboard is from ${timeOrDay(seen)}.`;
-  return store.connection === "offline" && "This is the last leaderboard that came.";
+  return store.connection === "offline" && `This leaderboard is from ${timeOrDay(store.lastHeard ?? "")}.`;
 }
 
 /**

@@ -81,7 +81,7 @@ function resultView(shown) {
     (reply.about || reply.joint.counted > 0) && leaderboard(reply),
     banner(warningsIn(notesOn(reply))),
     el("div", { class: "chart-foot" }, hintsIn(notesOn(reply)), reply.report &&
-      el("button", { id: "save-tested", class: "chip", onclick: () => download(new Blob([reply.report ?? ""]), "report.html") }, "Export report")),
+      el("button", { id: "save-tested", class: "chip", onclick: () => download(new Blob([reply.report ?? ""]), "file-report.html") }, "Export report")),
     !reply.joint.number && reply.joint.counted > 0 && errorCharts(reply),
   ];
 }

@@ -13,6 +13,7 @@ import { metricNames } from "./plot.js";
 const answers = { better: "Yes.", worse: "No.", unknown: "Not clear.", measuring: "Not measured yet.", "not measured": "Not measured." };
 
 const onEnsemble = ["team_is_best", "alone_is_best"];
+const noneIsUseful = "no_better_than_baseline";
 const inHeadlines = [...onEnsemble, "better", "worse", "cannot_tell", "best_member", "no_best_member", "no_rows"];
 
 /**
@@ -39,19 +40,24 @@ export function worthView(worth, reply) {
     prose([reason && sentence(reason), ...more.map(({ text }) => text)].join(" ")));
 }
 
+/** @param {Evaluation["members"]} members */
+const countRanked = (members) => members?.filter(({ rank }) => rank).length ?? 0;
+
 /**
  * bestView names the member with the first rank. A node that is alone gets its score.
  * @param {Evaluation} reply
  */
 export function bestView({ members, cells, findings = [], metric = "" }) {
-  const ranked = members?.filter(({ rank }) => rank) ?? [];
+  const ranked = countRanked(members);
   const best = cells.lines.find(({ kind }) => kind === "member");
-  if (!best?.dot || ranked.length === 0) return undefined;
+  if (!best?.dot || ranked === 0) return undefined;
   const { text, interval_text: interval } = best.dot, score = `${metricNames[metric]} ${text}`;
+  const useless = findings.find(({ code }) => code === noneIsUseful);
+  if (useless && ranked > 1) return headline("best", "Best member:", { text: "Not clear." }, useless.text);
   if (members?.length === 1) return headline("best", "Your model:", { text: score }, interval && `The 95% CI is ${interval}.`);
   const has = (/** @type {string} */ code) => findings.some((finding) => finding.code === code);
   const lead = has("best_member") ? "a clear lead" : has("no_best_member") ? "but its lead may be luck" : "among those online";
-  return ranked.length > 1 && headline("best", "Best member:", { text: best.label, verdict: has("best_member") ? "better" : "" }, `${score}, ${lead}.`);
+  return ranked > 1 && headline("best", "Best member:", { text: best.label, verdict: has("best_member") ? "better" : "" }, `${score}, ${lead}.`);
 }
 
 /**
@@ -59,6 +65,6 @@ export function bestView({ members, cells, findings = [], metric = "" }) {
  * @param {Evaluation} reply
  * @returns {import("../ui/notes.js").Note[]}
  */
-export const restOfVerdict = ({ verdict, findings = [] }) => findings
-  .filter(({ code, text }) => verdict.includes(text) && !inHeadlines.includes(code))
+export const restOfVerdict = ({ verdict, members, findings = [] }) => findings
+  .filter(({ code, text }) => verdict.includes(text) && !inHeadlines.includes(code) && (code !== noneIsUseful || countRanked(members) < 2))
   .map(({ text, severity }) => ({ text, isHint: severity === "hint" }));

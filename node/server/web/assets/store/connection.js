@@ -67,7 +67,7 @@ async function follow() {
 }
 
 function markOffline() {
-  if (store.connection !== "locked") update({ connection: "offline" });
+  if (store.connection !== "locked") update({ connection: "offline", lastHeard: new Date(Date.now() - grace).toISOString() });
 }
 
 function lock() {

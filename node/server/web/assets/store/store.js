@@ -6,6 +6,7 @@
  * @typedef {object} Store
  * @property {boolean} isOwner the page has the node's password
  * @property {"loading" | "online" | "offline" | "locked"} connection locked: the node is for members only
+ * @property {string} [lastHeard] when the connection was lost
  * @property {boolean} keepsHere "Predict locally" is ticked in this browser
  * @property {string} wantedTab the one in the URL
  * @property {import("./types.js").Card} card as teammates get it. Until the first reply, it has no columns
