@@ -122,7 +122,7 @@ func isJoinRequest(r *http.Request) bool {
 // neither waits for /settings, /monitor and uploads, nor cuts them off.
 func (p *Port) answer(w http.ResponseWriter, r *http.Request) {
 	path := r.URL.Path
-	isStream := strings.HasSuffix(path, "/events") || path == "/monitor"
+	isStream := path == "/events" || path == "/events/public" || path == "/monitor"
 	outlastsRestart := slices.Contains([]string{"/settings", "/gossip", "/monitor"}, path) || strings.HasPrefix(path, "/files")
 	conn := r.Context().Value(connKey{}).(net.Conn)
 	p.mu.Lock()
