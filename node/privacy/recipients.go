@@ -12,11 +12,12 @@ import (
 const NoRecipients = "Your input stays on this node."
 
 // Recipients says who may get an input row from this node, unless it predicts locally. It returns "" if nobody does.
-// Offline members count, since they may be back in time. A guest is not told the hosts of model servers.
-func Recipients(v *team.View, isOwner bool) string {
+// Offline members count, since they may be back in time, unless the team has removed this node.
+// A guest is not told the hosts of model servers.
+func Recipients(v *team.View, isOwner, isRemoved bool) string {
 	var members, servers []string
 	for _, m := range slices.Concat(v.Voters, v.Away) {
-		if m.OtherTask != "" {
+		if m.OtherTask != "" || isRemoved && !m.Online {
 			continue
 		}
 		if m != v.Self && !isOnlyAFile(v, m) && !slices.Contains(members, m.Name) {

@@ -280,7 +280,7 @@ func TestRemovedStudentLeavesEveryLeaderboard(t *testing.T) {
 	removed := openInFront(t, ana.WebUILink())
 	removed.see("#ranking .own", "ana")
 
-	openInFront(t, teacher.WebUILink()).eval(`void import("./store/api.js").then(({ remove }) => remove("/members/ana"))`)
+	openInFront(t, teacher.WebUILink()).eval(`void import("./store/api.js").then(({ call }) => call("/members/ana/remove", {}))`)
 	bo.wait(`["exact", "ranking"].map((id) => document.getElementById(id).textContent).every((text) => text.includes("bo") && !text.includes("ana"))`)
 	removed.wait(`!document.getElementById("board")`)
 }

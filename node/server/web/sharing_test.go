@@ -174,6 +174,7 @@ func TestRemovedMemberStartsAfresh(t *testing.T) {
 	bo.holds(`!document.body.textContent.includes("You are in the team")`)
 	bo.see("#team-size", "No longer in the team")
 	bo.see("#members-online", "1 of 1")
+	bo.see("#recipients", "Your input stays on this node.")
 	bo.holds(`!document.getElementById("team-notes").textContent.includes("caucus invite")`)
 	bo.click("#invite")
 	bo.see("#invitation", "your invitation does not work")

@@ -55,8 +55,8 @@ function contentView(all) {
   const notes = own ? [...restOfVerdict(own), ...notesOn(own)] : [];
   return [
     el("div", { id: "verdicts" }, weights?.worth && weights.members.length > 1 && worthView(weights.worth, own), own && bestView(own)),
-    !isAlone() && remedyView(evaluation.isOfThisNode ? all?.advice : []),
-    el("div", { id: "scoreboard", class: "stack", "aria-busy": evaluation.isLoading && "true" },
+    !isAlone() && !store.team?.removed_by && remedyView(evaluation.isOfThisNode ? all?.advice : []),
+    el("div", { id: "scoreboard", class: "stack", "aria-busy": evaluation.isLoading && openTab() === "test" && "true" },
       evaluation.problem && el("p", { class: "banner bad", role: "alert" }, sentence(evaluation.problem)),
       !all && evaluation.isLoading && el("p", { class: "muted" }, "Evaluating\u2026"),
       isOutdated && el("div", { id: "scores-outdated", class: "banner warn" },

@@ -49,12 +49,13 @@ const countRanked = (members) => members?.filter(({ rank }) => rank).length ?? 0
  */
 export function bestView({ members, cells, findings = [], metric = "" }) {
   const ranked = countRanked(members);
-  const best = cells.lines.find(({ kind }) => kind === "member");
+  const [best, second] = cells.lines.filter(({ kind }) => kind === "member");
   if (!best?.dot || ranked === 0) return undefined;
   const { text, interval_text: interval } = best.dot, score = `${metricNames[metric]} ${text}`;
   const useless = findings.find(({ code }) => code === noneIsUseful);
   if (useless && ranked > 1) return headline("best", "Best member:", { text: "Not clear." }, useless.text);
   if (members?.length === 1) return headline("best", "Your model:", { text: score }, interval && `The 95% CI is ${interval}.`);
+  if (ranked > 1 && second.dot?.text === text) return headline("best", "Best member:", { text: "A tie." }, `${best.label} and ${second.label} both have ${score}.`);
   const has = (/** @type {string} */ code) => findings.some((finding) => finding.code === code);
   const lead = has("best_member") ? "a clear lead" : has("no_best_member") ? "but its lead may be luck" : "among those online";
   return ranked > 1 && headline("best", "Best member:", { text: best.label, verdict: has("best_member") ? "better" : "" }, `${score}, ${lead}.`);
