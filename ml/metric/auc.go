@@ -12,7 +12,7 @@ import (
 func aucTerms(t Targets, p Predictions, rows []int) []float64 {
 	terms, classes := make([]float64, len(rows)), 0.0
 	var inClass, others []placed
-	for _, class := range averagedClasses(t, len(p.Probabilities), rows) {
+	for _, class := range averagedClasses(t.classRows(rows), len(p.Probabilities)) {
 		probabilities := p.Probabilities[class]
 		inClass, others = inClass[:0], others[:0]
 		for k, i := range rows {
@@ -41,15 +41,11 @@ func aucTerms(t Targets, p Predictions, rows []int) []float64 {
 
 // averagedClasses leaves out the classes with under ml.MinRows rows, if two others remain. A stray label would else count
 // as much as any class, and out of fold its AUC is near 0.
-func averagedClasses(t Targets, classes int, rows []int) []int {
-	counts := map[float64]int{}
-	for _, i := range rows {
-		counts[t.Values[i]]++
-	}
+func averagedClasses(counts []float64, classes int) []int {
 	var all, large []int
 	for class := range classes {
 		all = append(all, class)
-		if counts[float64(class)] >= ml.MinRows {
+		if class < len(counts) && counts[class] >= ml.MinRows {
 			large = append(large, class)
 		}
 	}

@@ -30,13 +30,10 @@ func (m Metric) Interval(t Targets, p Predictions, score, worth float64) []float
 // aucInterval is a Wilson interval with the variance of Hanley and McNeil, so it never exceeds 1 and is not empty at an
 // AUC of 1. A mistake lowers the AUC of two classes, so their mean has twice the variance that independent ones would give.
 func aucInterval(t Targets, p Predictions, rows []int, auc, worth float64) []float64 {
-	counts := map[float64]float64{}
-	for _, i := range rows {
-		counts[t.Values[i]]++
-	}
+	counts := t.classRows(rows)
 	classes, inverses := 0.0, 0.0
-	for _, class := range averagedClasses(t, len(p.Probabilities), rows) {
-		in := counts[float64(class)]
+	for _, class := range averagedClasses(counts, min(len(counts), len(p.Probabilities))) {
+		in := counts[class]
 		out := float64(len(rows)) - in
 		if in == 0 || out == 0 {
 			continue
@@ -55,10 +52,9 @@ func aucInterval(t Targets, p Predictions, rows []int, auc, worth float64) []flo
 
 // recallInterval adds up the squared margins of the classes' Wilson intervals, as Newcombe does for two proportions.
 func recallInterval(t Targets, p Predictions, rows []int, mean, worth float64) []float64 {
-	classes := int(floats.Max(t.Values)) + 1
-	counts, found := make([]float64, classes), make([]float64, classes)
+	counts := t.classRows(rows)
+	found := make([]float64, len(counts))
 	for _, i := range rows {
-		counts[int(t.Values[i])]++
 		if p.Values[i] == t.Values[i] {
 			found[int(t.Values[i])]++
 		}

@@ -66,6 +66,21 @@ func (t *Targets) Add(value float64, caseID int) {
 	t.Cases = append(t.Cases, caseID)
 }
 
+// classRows counts some rows by class, up to the last class that they have.
+func (t Targets) classRows(rows []int) (counts []float64) {
+	for _, i := range rows {
+		if !(t.Values[i] >= 0) { // no model knows it
+			continue
+		}
+		class := int(t.Values[i])
+		for len(counts) <= class {
+			counts = append(counts, 0)
+		}
+		counts[class]++
+	}
+	return counts
+}
+
 // Predictions are one model's, for the rows of a Targets.
 type Predictions struct {
 	Values        []float64   // the number, or the index of the class; NaN if the model has not predicted the row
