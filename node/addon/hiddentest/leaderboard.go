@@ -111,7 +111,7 @@ func addIntervals(board *api.Board, independentRows int) {
 	for i, e := range board.Entries {
 		if e.Rank > 0 && !board.IsNumber {
 			low, high := ml.Wilson(e.Figure, float64(independentRows))
-			board.Entries[i].Interval = []float64{math.Floor(100*low) / 100, math.Ceil(100*high) / 100}
+			board.Entries[i].Interval = [2]float64{math.Floor(100*low) / 100, math.Ceil(100*high) / 100}
 		}
 	}
 }

@@ -179,7 +179,7 @@ func TestFullScreenHasWholeNames(t *testing.T) {
 		figure := 0.8 - 0.03*float64(i)
 		entries = append(entries, api.Entry{
 			Node: name, Name: name, Model: "HistGradientBoostingClassifier", Tries: 12, Own: i == 1, Away: i == 1,
-			Figure: figure, Text: fmt.Sprintf("%.0f%%", 100*figure), Interval: []float64{figure - 0.05, figure + 0.05},
+			Figure: figure, Text: fmt.Sprintf("%.0f%%", 100*figure), Interval: [2]float64{figure - 0.05, figure + 0.05},
 		})
 	}
 	p.pretendBoard(entries)
