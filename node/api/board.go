@@ -51,5 +51,5 @@ type Entry struct {
 	Away   bool    `json:"away,omitempty" description:"the member is offline"`
 	Own    bool    `json:"own,omitempty" description:"the entry belongs to the node that sends this reply"`
 
-	Interval [2]float64 `json:"interval,omitzero" description:"95% CI of an accuracy on the current test"`
+	Interval [2]float64 `json:"interval,omitzero" description:"95% CI of an accuracy; absent in /marks"`
 }

@@ -100,7 +100,9 @@ func (k *scorekeeper) board(to Audience) *api.Board {
 		board.Entries = append(board.Entries, entry)
 	}
 	rank(board, string(v.Self.ID), isOwner)
-	addIntervals(board, k.test.independentRows())
+	if to != archive { // a test keeps its record when it ends, and its groups are then unknown
+		addIntervals(board, k.test.independentRows())
+	}
 	k.references.addTo(board, isOwner)
 	return board
 }
