@@ -104,12 +104,8 @@ func (k *scorekeeper) measureDue(_ context.Context, v *team.View) {
 	// Forget only members that have left the team. A member that restarts shows its old version for a moment, and without its
 	// reply it would be measured again for that version.
 	maps.DeleteFunc(k.replies, func(id identity.ID, _ reply) bool { return v.Member(id) == nil && !k.team.Cluster.IsKnownMember(id) })
-	isRemoved := map[identity.ID]bool{} // by any member
-	for _, removal := range k.team.Cluster.Removals() {
-		isRemoved[removal.ID] = isRemoved[removal.ID] || !removal.IsRefused && removal.ID != v.Self.ID
-	}
 	for id, r := range k.results {
-		if (r.IsMailed || isRemoved[id]) && !r.IsRemoved && !k.team.IsKnownMember(id) {
+		if r.IsMailed && !r.IsRemoved && !k.team.IsKnownMember(id) {
 			r.IsRemoved = true
 			k.results[id] = r
 			k.save()

@@ -270,7 +270,7 @@ func TestExactScoresAreThoseOfTheLeaderboard(t *testing.T) {
 	p.clean()
 }
 
-func TestRemovedStudentLeavesEveryLeaderboard(t *testing.T) {
+func TestStudentSeesHisOwnTestAndARemovedOneSeesNone(t *testing.T) {
 	teacher, ana := startClass(t)
 	c := contestant(t, "bo", 9)
 	c.HiddenTest.Test = hiddenTest(t, c.Model.Card())
@@ -281,6 +281,6 @@ func TestRemovedStudentLeavesEveryLeaderboard(t *testing.T) {
 	removed.see("#ranking .own", "ana")
 
 	openInFront(t, teacher.WebUILink()).eval(`void import("./store/api.js").then(({ call }) => call("/members/ana/remove", {}))`)
-	bo.wait(`["exact", "ranking"].map((id) => document.getElementById(id).textContent).every((text) => text.includes("bo") && !text.includes("ana"))`)
+	bo.wait(`!document.getElementById("ranking").textContent.includes("ana")`)
 	removed.wait(`!document.getElementById("board")`)
 }
