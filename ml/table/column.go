@@ -92,6 +92,11 @@ func (c *Column) Added() int { return c.rows }
 // IsAmbiguous reports whether Form is a guess, because the decimal mark or the order of day and month is ambiguous.
 func (c *Column) IsAmbiguous() bool { return c.unsure }
 
+// MayBeJanuary reports whether the column's dates were taken for the months of one year, although they could be days.
+func (c *Column) MayBeJanuary() bool {
+	return c.Form.IsOrderGuessed && c.evidence.order.monthly() != NoOrder
+}
+
 // Add appends a raw cell, and counts it as evidence.
 func (c *Column) Add(cell string) {
 	const page = 64 << 10

@@ -18,6 +18,7 @@ type Form struct {
 	Past  bool   `json:"past,omitempty" description:"two-digit years are in the past, as for birthdays: 55 is 1955"`
 
 	IsOrderGuessed bool `json:"order_guessed,omitempty" description:"the dates do not show their order, so day and month may be the other way round"`
+	MayBeJanuary   bool `json:"may_be_january,omitempty" description:"only for a file to predict: its dates are the months of one year, or the first days of its January"`
 
 	Notation  Notation `json:"notation,omitempty" description:"for multi-part numbers: minutes (2h 50m), inches (5ft 10in), degrees (37.89S) or ranges (882 - 1002)"`
 	Percent   bool     `json:"percent,omitempty" description:"12 is written as 12%"`

@@ -99,6 +99,7 @@ func scanForms(r *Reader, guesses bool) (forms []table.Form, err error) {
 	}
 	table.InferForms(columns, r.Separator())
 	for _, c := range columns {
+		c.Form.MayBeJanuary = c.MayBeJanuary() && !guesses
 		if c.IsAmbiguous() && !guesses {
 			c.Form = table.Form{Text: true}
 		}

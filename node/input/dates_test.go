@@ -293,14 +293,17 @@ func TestSettlingDatesLeavesTheCallersRows(t *testing.T) {
 	}
 }
 
-func TestOneSortedYearOfMonthsIsNotReadAsJanuary(t *testing.T) {
-	own := builtIn("2006-1-2")
+func TestOneYearOfMonthsNeedsAnOrderFromTheNode(t *testing.T) {
 	for _, layout := range []string{"01/02/2006", "02/01/2006"} {
-		asked, err := frontEnds["file"](cardWith(own), firstsOfMonths(layout)[:10]) // March to December
+		cells := firstsOfMonths(layout)[:10] // March to December, or 3 to 12 January
+		if _, err := frontEnds["file"](cardWith(builtIn("2006-1-2")), cells); err == nil || !strings.Contains(err.Error(), "January") {
+			t.Errorf("%s: the error is %v", layout, err)
+		}
+		asked, err := frontEnds["file"](cardWith(builtIn(layout)), cells)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := received(asked, own); got != "2022-03-01" {
+		if got := received(asked, builtIn(layout)); got != "2022-03-01" {
 			t.Errorf("%s: the node reads %s", layout, got)
 		}
 	}

@@ -190,8 +190,12 @@ func newTableReader(own ml.Card, reader *tablefile.Reader, forms []table.Form, n
 		}
 	}
 	for i, name := range rows.names.List {
-		if k := ownNames.Find(name); k >= 0 && parsesRawCells(own.Columns[k], forms[i]) {
+		switch k := ownNames.Find(name); {
+		case k < 0:
+		case parsesRawCells(own.Columns[k], forms[i]):
 			rows.forms[i] = table.Form{Text: true}
+		case forms[i].MayBeJanuary && own.Columns[k].DateForm().Order() == table.NoOrder:
+			return nil, fmt.Errorf("the dates in %.40q may be the months of a year, or the first days of its January. Write them like 2021-03-01", name)
 		}
 	}
 	rows.target = rows.findTarget()

@@ -5,6 +5,7 @@ package web_test
 import (
 	"encoding/json"
 	"fmt"
+	"math/rand/v2"
 	"strings"
 	"testing"
 
@@ -75,6 +76,25 @@ func TestScoresOpenWithVerdictAndBestMemberInTheDecidingMetric(t *testing.T) {
 			p.look("scores-by-" + metric)
 			p.clean()
 		})
+	}
+}
+
+func TestNobodyIsBestInATieOrAtChanceLevel(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	noise := "x,kind\n"
+	for range 200 {
+		noise += fmt.Sprintf("%.4f,%c\n", random.Float64(), 'a'+rune(random.IntN(2)))
+	}
+	for want, table := range map[string]*dataset.Dataset{"A tie.": dataset.Iris(), "No model clearly beats the baseline": tableOf(t, noise)} {
+		t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
+		var nodes []*node.Node
+		for _, name := range []string{"ana", "bo"} {
+			model := trained(t, table, "knn")
+			nodes = append(nodes, startNode(t, node.Config{Name: name, Model: model, Table: table, Groups: centroids.FromDataset(table, 0, model.Card())}, nodes))
+		}
+		p := open(t, nodes[0].WebUILink())
+		p.click("#to-test")
+		p.see("#best", want)
 	}
 }
 
