@@ -3,7 +3,6 @@ package images
 import (
 	"encoding/csv"
 	"fmt"
-	"io"
 	"io/fs"
 	"path/filepath"
 	"regexp"
@@ -37,7 +36,7 @@ func readList(path string) (*list, error) {
 		return nil, err
 	}
 	var l *list
-	for cells, err := rows.Next(); err != io.EOF; cells, err = rows.Next() {
+	for cells, err := range rows.All() {
 		if err != nil {
 			return nil, err
 		}

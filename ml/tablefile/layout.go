@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 	"os"
 	"slices"
 	"strings"
@@ -236,6 +237,19 @@ func (t *Reader) Next() ([]string, error) {
 		}
 		t.gap, t.between, t.empty = false, t.between+t.empty, 0
 		return t.fit(r.cells, r.line)
+	}
+}
+
+// All returns an iterator over the remaining rows, as Next returns them. It ends at the end of the table, or after it
+// has yielded an error.
+func (t *Reader) All() iter.Seq2[[]string, error] {
+	return func(yield func([]string, error) bool) {
+		for {
+			cells, err := t.Next()
+			if err == io.EOF || !yield(cells, err) || err != nil {
+				return
+			}
+		}
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 	"math"
 	"slices"
 	"strings"
@@ -276,6 +277,19 @@ func (t *TableReader) Next() (*Chunk, error) {
 		return t.Take(MaxImages)
 	}
 	return t.Take(min(chunkRows, 1+chunkCells/max(len(t.forms), len(t.own.Columns))))
+}
+
+// All returns an iterator over the remaining chunks, as Next returns them. It ends at the end of the table, or after it
+// has yielded an error.
+func (t *TableReader) All() iter.Seq2[*Chunk, error] {
+	return func(yield func(*Chunk, error) bool) {
+		for {
+			chunk, err := t.Next()
+			if err == io.EOF || !yield(chunk, err) || err != nil {
+				return
+			}
+		}
+	}
 }
 
 // Take is like Next, but returns up to limit rows.

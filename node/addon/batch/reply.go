@@ -34,7 +34,7 @@ func (r reply) lines() ([][]string, error) {
 		return nil, err
 	}
 	lines := [][]string{answered.Header()}
-	for cells, err := answered.Next(); err != io.EOF; cells, err = answered.Next() {
+	for cells, err := range answered.All() {
 		if err != nil {
 			return nil, err
 		}

@@ -2,7 +2,6 @@ package labels
 
 import (
 	"hash/crc32"
-	"io"
 	"math/rand/v2"
 	"slices"
 
@@ -16,7 +15,7 @@ const maxTableRows = 10 * maxStored
 // takes a reservoir sample, which is the same each time.
 func sampleRows(table *input.TableReader) (rows []Packed, left int, err error) {
 	chance := rand.New(rand.NewPCG(1, 1))
-	for part, err := table.Next(); err != io.EOF; part, err = table.Next() {
+	for part, err := range table.All() {
 		if err != nil {
 			return nil, 0, err
 		}

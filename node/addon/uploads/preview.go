@@ -61,7 +61,10 @@ func firstRows(p *api.Preview, path string, layout tablefile.Layout) error {
 		return err
 	}
 	p.Columns = rows.Names()
-	for cells, err := rows.Next(); err == nil; cells, err = rows.Next() { // stop at a bad row: dataset.Open reports it
+	for cells, err := range rows.All() {
+		if err != nil {
+			break // dataset.Open reports a bad row
+		}
 		if p.Count++; p.Count <= shownRows {
 			p.Rows = append(p.Rows, slices.Clone(cells))
 		}

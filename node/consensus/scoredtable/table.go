@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/csv"
 	"fmt"
-	"io"
 	"slices"
 	"strconv"
 	"strings"
@@ -59,7 +58,7 @@ func Predict(
 	text.Reset()
 	text.Grow(len(q.CSV) * 3 / 2)
 	var notes note.List
-	for part, err := table.Next(); err != io.EOF; part, err = table.Next() {
+	for part, err := range table.All() {
 		if err != nil {
 			return nil, err
 		}
