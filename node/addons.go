@@ -12,6 +12,7 @@ import (
 	"caucus/node/addon/batch"
 	"caucus/node/addon/evaluate"
 	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 	"caucus/node/addon/hiddentest/student"
 	"caucus/node/addon/hiddentest/tries"
 	"caucus/node/addon/labels"
@@ -75,7 +76,7 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 
 // keepsTest reports whether the node has a hidden test, or an earlier one that it may use again.
 func (c Config) keepsTest() bool {
-	return c.HiddenTest.Test != nil || hiddentest.HasKeptATest(c.Folder.Path(hiddentest.Dir))
+	return c.HiddenTest.Test != nil || split.HasKeptATest(c.Folder.Path(split.Dir))
 }
 
 // isRemoteStudent reports whether the node was trained on a teacher's table (--hand-out), and reaches the other members

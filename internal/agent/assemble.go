@@ -17,7 +17,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/table"
 	"caucus/node"
-	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 	"caucus/node/export"
 )
 
@@ -27,9 +27,9 @@ type spec struct {
 	given settings.Settings // those that the user has just stated
 	last  *settings.Last    // the node's last start; nil for a command that concerns no saved node
 
-	taken     *hiddentest.HandOut // the table of a teammate, if the model is trained on one
-	isPreview bool                // only a privacy report is made, and nothing is saved
-	running   *plan               // the plan whose model is reused, if any
+	taken     *split.HandOut // the table of a teammate, if the model is trained on one
+	isPreview bool           // only a privacy report is made, and nothing is saved
+	running   *plan          // the plan whose model is reused, if any
 
 	scopes        settings.Scopes // of the consents
 	agreedColumns []string        // see settings.Scope.Columns

@@ -17,7 +17,7 @@ import (
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/node"
-	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 	"caucus/node/api"
 	"caucus/node/server"
 )
@@ -96,7 +96,7 @@ func (h *runner) watch(ctx context.Context) error {
 // change restarts the node with new settings. The old node runs until the new model is ready, and is restarted if the new
 // node fails. If that restart fails too, h.node is nil.
 func (h *runner) change(ctx context.Context, c change) error {
-	sent := hiddentest.LastSent(h.folder)
+	sent := split.LastSent(h.folder)
 	if !c.IsConfirmed {
 		h.asked = ""
 	}
@@ -108,7 +108,7 @@ func (h *runner) change(ctx context.Context, c change) error {
 		h.offered = &question.budget
 		return api.NewProblem(http.StatusConflict, question.Error())
 	}
-	if question, ok := errors.AsType[*hiddentest.ConfirmationError](err); ok {
+	if question, ok := errors.AsType[*split.ConfirmationError](err); ok {
 		h.asked = question.Code
 		return api.NewProblem(http.StatusConflict, question.Text+" Do you want that?")
 	}
@@ -130,7 +130,7 @@ func (h *runner) change(ctx context.Context, c change) error {
 	return h.owner.announce(ctx)
 }
 
-// replace stops the node, and starts it with another plan. sent is hiddentest.LastSent from before that was made.
+// replace stops the node, and starts it with another plan. sent is split.LastSent from before that was made.
 func (h *runner) replace(ctx context.Context, next *plan, sent string) error {
 	old := h.plan
 	joins := next.Change.Typed.Has(settings.Join)
@@ -153,7 +153,7 @@ func (h *runner) replace(ctx context.Context, next *plan, sent string) error {
 	}
 	old.config.Admin = false // it has founded its team already, and may have left that since
 	h.node.Close()
-	if hiddentest.LastSent(h.folder) != sent {
+	if split.LastSent(h.folder) != sent {
 		h.node, err = nil, errTableLeft
 	} else if err = h.start(ctx, next); err == nil && joins {
 		// CheckLinks has just passed. If joining fails now, the node reports it and retries.

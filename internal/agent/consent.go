@@ -10,7 +10,7 @@ import (
 	"caucus/internal/settings"
 	"caucus/ml"
 	"caucus/node"
-	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 )
 
 // A consent is for one task and one team; see settings.Scope. The task is known before the node starts. The team may
@@ -126,7 +126,7 @@ func (h *runner) bindConsents() {
 }
 
 func (h *runner) restartWithout(ctx context.Context, off settings.Settings, notes []string) error {
-	sent := hiddentest.LastSent(h.folder)
+	sent := split.LastSent(h.folder)
 	last := settings.ReadLast(h.folder)
 	last.Record = h.plan.Record
 	last.Notes = notes

@@ -17,11 +17,12 @@ import (
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 )
 
 // AskTeam asks a team which column it predicts, and which training table it gives to members. It tries the join links in
 // turn, and returns the first that answers, or nil.
-func (h *Host) AskTeam(ctx context.Context, links []identity.Link) (_ *identity.Link, _ hiddentest.Offer, err error) {
+func (h *Host) AskTeam(ctx context.Context, links []identity.Link) (_ *identity.Link, _ split.Offer, err error) {
 	for _, link := range cluster.ResponsiveFirst(ctx, h.Machine, links) {
 		for _, link := range node.LinkVariants(ctx, h.Machine, link) {
 			offer, problem := hiddentest.FetchOffer(ctx, h.Machine, link)
@@ -30,7 +31,7 @@ func (h *Host) AskTeam(ctx context.Context, links []identity.Link) (_ *identity.
 			}
 		}
 	}
-	return nil, hiddentest.Offer{}, err
+	return nil, split.Offer{}, err
 }
 
 // How long a start waits to hear what its team predicts. A member knows that already, and only asks for news.
@@ -40,14 +41,14 @@ const (
 )
 
 // awaitOffer returns the team's offer and the link that gave it, or nil. Joining reports a failure later.
-func (h *Host) awaitOffer(ctx context.Context, config node.Config, model spec, takesTable bool) (*identity.Link, hiddentest.Offer) {
+func (h *Host) awaitOffer(ctx context.Context, config node.Config, model spec, takesTable bool) (*identity.Link, split.Offer) {
 	timeout := newcomerTimeout
 	if resume.IsInTeamOf(config.Folder, model.Join) {
 		timeout = memberTimeout
 	}
 	slow := time.AfterFunc(memberTimeout+time.Second, func() { fmt.Fprintln(h.Terminal.Err, "Waiting for the team to answer ...") })
 	defer slow.Stop()
-	ask := func(links []identity.Link) (*identity.Link, hiddentest.Offer) {
+	ask := func(links []identity.Link) (*identity.Link, split.Offer) {
 		ctx, cancel := context.WithTimeout(ctx, timeout)
 		defer cancel()
 		link, offer, _ := h.AskTeam(ctx, links)
@@ -70,7 +71,7 @@ func (h *Host) awaitOffer(ctx context.Context, config node.Config, model spec, t
 // followTeam completes the model's settings by asking the team. A node without data or a model downloads the training table
 // that the team gives to members. A node with its own data finds out which column the team predicts.
 func (h *Host) followTeam(ctx context.Context, config node.Config, model *spec) (c hiddentest.Config, err error) {
-	dir := config.Folder.Path(hiddentest.Dir)
+	dir := config.Folder.Path(split.Dir)
 	c.Takes = model.Data == "" && !model.IsPretrained()
 	if !c.Takes && (model.Data == "" || model.Label != "" && model.As != "") {
 		return c, nil
@@ -98,7 +99,7 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *spec) 
 	}
 	// Reuse the table downloaded earlier if the team is the same. A new token need not mean a new team, since removing a
 	// member changes it. So also reuse the table if the team predicts the same column, and offers no table now.
-	if old := hiddentest.LoadHandOut(dir); old != nil && (staysInTeam || old.Target == offer.Target && offer.Digest == "") {
+	if old := split.LoadHandOut(dir); old != nil && (staysInTeam || old.Target == offer.Target && offer.Digest == "") {
 		c.Taken, old.KeeperName = old, organiserName(old.Offer, offer, config.Folder)
 	}
 	// A student's node keeps its table as long as the member who handed it out (the organiser) is in the team. It switches to
@@ -128,7 +129,7 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *spec) 
 }
 
 // organiserName returns the newest known name of old.Keeper, the member who handed out the table that this node has.
-func organiserName(old, now hiddentest.Offer, folder *state.Folder) string {
+func organiserName(old, now split.Offer, folder *state.Folder) string {
 	if now.Keeper == old.Keeper {
 		return now.KeeperName
 	}
@@ -146,7 +147,7 @@ func teammateName(id identity.ID, folder *state.Folder) string {
 }
 
 // learnFrom saves t, the training table given to students, in dir, and makes it the model's training data.
-func learnFrom(t *hiddentest.HandOut, dir string, model *spec) (err error) {
+func learnFrom(t *split.HandOut, dir string, model *spec) (err error) {
 	if model.Label == "" || ml.ColumnKey(model.Label) == ml.ColumnKey(t.Target) {
 		model.Label, model.TeamAs = t.Target, t.As
 	}

@@ -19,21 +19,22 @@ import (
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 )
 
 // A history is what a node remembers of its last start, and of its competitions: the hidden tests that it has run, each with a
 // leaderboard.
 type history struct {
-	dir      string // the directory in which package hiddentest stores its files
-	state    hiddentest.State
+	dir      string // the directory in which package split stores its files
+	state    split.State
 	settings settings.Settings // those of the last start
 	lent     []string          // the column names, if the last run lent a model trained on the whole table; else nil
 }
 
 // readHistory reads the history from a state directory. A damaged competition file is an error only with --hand-out or --test.
 func (h *Host) readHistory(folder *state.Folder, model spec) (past history, err error) {
-	past.dir = folder.Path(hiddentest.Dir)
-	past.state, err = hiddentest.Load(folder, settings.Written(folder))
+	past.dir = folder.Path(split.Dir)
+	past.state, err = split.Load(folder, settings.Written(folder))
 	if !model.HandOut && model.Test == "" {
 		if err != nil {
 			h.Terminal.Say("Note: %v", err)
@@ -50,12 +51,12 @@ func (h *Host) readHistory(folder *state.Folder, model spec) (past history, err 
 
 // openModelAndTest opens a node's model and, with --hand-out or --test, its hidden test. Set joins if the node is in a team
 // or about to join one. If the user must first confirm a change to the competition, the error is a
-// *hiddentest.ConfirmationError. The next step is applyExportPolicy.
+// *split.ConfirmationError. The next step is applyExportPolicy.
 func (h *Host) openModelAndTest(ctx context.Context, d draft, model spec, past history, joins bool) (_ draft, err error) {
 	if err := checkNewContest(model); err != nil {
 		return d, err
 	}
-	testSettings := hiddentest.Settings{HandOutTyped: model.given.HandOut, NewContest: model.NewContest, Dropped: slices.Concat(past.settings.Drop, model.Drop), HasLent: past.lent}
+	testSettings := split.Settings{HandOutTyped: model.given.HandOut, NewContest: model.NewContest, Dropped: slices.Concat(past.settings.Drop, model.Drop), HasLent: past.lent}
 	var dropped []string // the dropped columns, spelled as in the original table
 	var absent []string  // the names in --drop that it lacks
 	var hasUnits, hasPersons bool
@@ -127,7 +128,7 @@ func checkNewContest(model spec) error {
 }
 
 // addTest prepares the hidden test of d, if it has one, and updates the competition's state.
-func (h *Host) addTest(ctx context.Context, d *draft, model spec, old hiddentest.State, testSettings hiddentest.Settings) error {
+func (h *Host) addTest(ctx context.Context, d *draft, model spec, old split.State, testSettings split.Settings) error {
 	test, err := openTest(ctx, d.HiddenTest, model, d.Model.Card())
 	if err != nil {
 		return err
@@ -165,8 +166,8 @@ func (h *Host) openWhole(config node.Config, model spec) (*dataset.Dataset, erro
 }
 
 // handOut splits the table into the rows that members get and the hidden test.
-func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model spec, old hiddentest.State, testSettings hiddentest.Settings) (_ hiddentest.Config, err error) {
-	if testSettings.Source, err = hiddentest.ReadSource(model.Data, model.Sheet, whole, model.Test); err != nil {
+func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model spec, old split.State, testSettings split.Settings) (_ hiddentest.Config, err error) {
+	if testSettings.Source, err = split.ReadSource(model.Data, model.Sheet, whole, model.Test); err != nil {
 		return hiddentest.Config{}, err
 	}
 	old, testSettings.FormerTarget = migrate.HiddenTest(old, whole, testSettings.Source)
@@ -189,13 +190,13 @@ func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model spec, 
 }
 
 // otherTests returns the hidden tests of the user's other nodes.
-func (h *Host) otherTests(model spec) (tests []hiddentest.OtherTest) {
+func (h *Host) otherTests(model spec) (tests []split.OtherTest) {
 	for _, n := range h.exportNodes(model.last) {
-		contest, _ := hiddentest.Peek(n.Files) // that node reports a damaged file, in which no row can be recognised
+		contest, _ := split.Peek(n.Files) // that node reports a damaged file, in which no row can be recognised
 		if n.IsSelf || contest.IsEmpty() {
 			continue
 		}
-		test := hiddentest.OtherTest{Node: n.Name, State: contest, IsSameFile: settings.IsSameFile(model.Data, contest.File)}
+		test := split.OtherTest{Node: n.Name, State: contest, IsSameFile: settings.IsSameFile(model.Data, contest.File)}
 		if n.HasTeam {
 			test.File = n.Test
 		}
@@ -205,15 +206,15 @@ func (h *Host) otherTests(model spec) (tests []hiddentest.OtherTest) {
 }
 
 // changeContest applies testSettings to the competition. If the user must confirm that first, it returns the question as an error.
-func (h *Host) changeContest(old hiddentest.State, testSettings hiddentest.Settings, model spec) (hiddentest.Config, error) {
-	outcome, err := hiddentest.Change(old, testSettings)
+func (h *Host) changeContest(old split.State, testSettings split.Settings, model spec) (hiddentest.Config, error) {
+	outcome, err := split.Change(old, testSettings)
 	if err != nil {
 		return hiddentest.Config{}, err
 	}
 	// A test file replaces the hidden rows, so these could be handed out. A command line does not stop to ask: they stay back.
 	if question := outcome.Impact.Confirmation(); question != nil && model.Test != "" && !model.hasDialog() && !isAgreed(question, model.Yes) {
 		testSettings.KeepsHidden = true
-		if outcome, err = hiddentest.Change(old, testSettings); err != nil {
+		if outcome, err = split.Change(old, testSettings); err != nil {
 			return hiddentest.Config{}, err
 		}
 		if n := outcome.Impact.StillHidden; n > 0 && outcome.Impact.Confirmation() == nil {
@@ -235,17 +236,17 @@ func (h *Host) changeContest(old hiddentest.State, testSettings hiddentest.Setti
 }
 
 // isAgreed reports whether the value of --yes confirms the question.
-func isAgreed(q *hiddentest.ConfirmationError, yes string) bool {
+func isAgreed(q *split.ConfirmationError, yes string) bool {
 	return yes == q.Code || yes == settings.YesToAll
 }
 
 // openTest returns the prepared test of a node, or nil if it has none.
-func openTest(ctx context.Context, c hiddentest.Config, model spec, own ml.Card) (test *hiddentest.Test, err error) {
+func openTest(ctx context.Context, c hiddentest.Config, model spec, own ml.Card) (test *split.Test, err error) {
 	switch test = c.Test; {
 	case test != nil:
 		err = test.Prepare(own)
 	case model.Test != "":
-		test, err = hiddentest.OpenTest(ctx, model.Test, own, model.Drop, c.Offered)
+		test, err = split.OpenTest(ctx, model.Test, own, model.Drop, c.Offered)
 	default:
 		return nil, nil
 	}
@@ -256,8 +257,8 @@ func openTest(ctx context.Context, c hiddentest.Config, model spec, own ml.Card)
 }
 
 // checkTestSize refuses a test with too few rows for the value of --groups. test may be nil.
-func checkTestSize(test *hiddentest.Test, groups int) error {
-	minRows := max(hiddentest.MinRows, groups)
+func checkTestSize(test *split.Test, groups int) error {
+	minRows := max(split.MinRows, groups)
 	if test == nil || test.Len() >= minRows {
 		return nil
 	}

@@ -18,6 +18,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
 	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 )
@@ -322,7 +323,7 @@ func testNullLeaderboardFileIsTreatedAsEmpty(t *simulation.T) {
 	teacher := newPerson(t, "teacher")
 	teacher.serve("--data", teacher.write("a.csv", plants(1)), "--model", "bayes", "--hand-out").markOf(1, "teacher")
 	teacher.Stop()
-	boards, _ := filepath.Glob(filepath.Join(teacher.folder(), hiddentest.Dir, "board-*.json"))
+	boards, _ := filepath.Glob(filepath.Join(teacher.folder(), split.Dir, "board-*.json"))
 	teacher.check(os.WriteFile(boards[0], []byte("null"), 0o600))
 	teacher.serve().markOf(1, "teacher")
 }

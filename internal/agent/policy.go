@@ -13,7 +13,7 @@ import (
 	"caucus/node/model/lent"
 )
 
-// addExportPolicy sets d.Policy. The error is a *hiddentest.ConfirmationError if the node must not start before the
+// addExportPolicy sets d.Policy. The error is a *split.ConfirmationError if the node must not start before the
 // user has answered.
 func (h *Host) addExportPolicy(ctx context.Context, d *draft, wanted spec, past history) (err error) {
 	d.request = h.exportRequest(d, wanted, past)

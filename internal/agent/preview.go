@@ -13,7 +13,7 @@ import (
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/ml/onnx"
-	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 	"caucus/node/api"
 	"caucus/node/privacy"
 )
@@ -92,7 +92,7 @@ func (h *Host) Preview(ctx context.Context, c settings.Change) (sheet api.Sheet,
 func peekHistory(last *settings.Last) (past history, err error) {
 	if last != nil {
 		past.settings = last.Effective
-		past.state, err = hiddentest.Peek(last.Files)
+		past.state, err = split.Peek(last.Files)
 	}
 	return past, err
 }

@@ -37,7 +37,7 @@ type runner struct {
 	plan    *plan // the plan of the running node
 	node    *node.Node
 	notices *event.Reader  // from the start of the node, for its screen
-	asked   string         // the hidden-test change that the web UI last asked the user to confirm (a hiddentest.ConfirmationError.Code)
+	asked   string         // the hidden-test change that the web UI last asked the user to confirm (a split.ConfirmationError.Code)
 	offered *sample.Budget // the budget that the user was last asked to renew
 
 	changing sync.Mutex

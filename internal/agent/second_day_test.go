@@ -15,7 +15,7 @@ import (
 
 	"caucus/ml/dataset"
 	"caucus/ml/train"
-	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 	"caucus/node/team"
 	"caucus/tests/simulation"
 )
@@ -133,7 +133,7 @@ func TestASecondNodeAsksBeforeHandingOutHiddenRows(t *testing.T) {
 		teacher.check(handOut("same-split", teacher.path("raw.csv")))
 		teacher.check(handOut("unrelated", teacher.write("other.csv", plants(5000))))
 		cleaned := teacher.write("cleaned.csv", []string{strings.ReplaceAll(strings.Join(plants(1)[:95], "\n"), "grower ", "g")})
-		question, ok := errors.AsType[*hiddentest.ConfirmationError](handOut("second", cleaned))
+		question, ok := errors.AsType[*split.ConfirmationError](handOut("second", cleaned))
 		if !ok {
 			t.Fatal(teacher.Terminal())
 		}

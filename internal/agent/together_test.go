@@ -15,7 +15,7 @@ import (
 	"testing"
 
 	"caucus/ml"
-	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 )
@@ -217,7 +217,7 @@ func TestEnsembleScoreAddsReturningMembersAfterUpgrade(t *testing.T) {
 
 // storeMarksAsRelease060 leaves of a stopped teacher's marks only what 0.6.0 has stored.
 func (p *person) storeMarksAsRelease060() {
-	dir := filepath.Join(p.folder(), hiddentest.Dir)
+	dir := filepath.Join(p.folder(), split.Dir)
 	votes, _ := filepath.Glob(filepath.Join(dir, "votes-*.gob"))
 	for _, path := range votes {
 		p.check(os.Remove(path))

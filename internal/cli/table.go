@@ -14,6 +14,7 @@ import (
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 )
 
 func tableCommand() *cobra.Command {
@@ -66,7 +67,7 @@ This needs no node. A node that joins without its own table downloads it automat
 
 // makePlain rewrites t.CSV for --plain: numbers without units, and unknown values as empty cells. With --child, it also
 // prints the indexes of the text columns as JSON.
-func makePlain(t *hiddentest.HandOut, child bool) error {
+func makePlain(t *split.HandOut, child bool) error {
 	rows, textColumns, err := t.Plain()
 	t.CSV = rows
 	if err != nil || !child {
@@ -77,7 +78,7 @@ func makePlain(t *hiddentest.HandOut, child bool) error {
 
 // saveTable writes the table for a spreadsheet, but without a byte order mark if plain is set. It refuses to overwrite a
 // file with different content.
-func saveTable(t *hiddentest.HandOut, path string, plain bool) error {
+func saveTable(t *split.HandOut, path string, plain bool) error {
 	text, escaped, err := t.ForSpreadsheet()
 	if err != nil {
 		return err

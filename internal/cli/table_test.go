@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 )
 
 func TestSavedTableHasBOMOnlyForExcel(t *testing.T) {
@@ -20,7 +20,7 @@ func TestSavedTableHasBOMOnlyForExcel(t *testing.T) {
 	} {
 		path := filepath.Join(t.TempDir(), "table.csv")
 		for _, plain := range []bool{!c.plain, c.plain} { // saving identical rows twice is allowed
-			if err := saveTable(&hiddentest.HandOut{CSV: []byte(c.csv)}, path, plain); err != nil {
+			if err := saveTable(&split.HandOut{CSV: []byte(c.csv)}, path, plain); err != nil {
 				t.Fatal(err)
 			}
 		}

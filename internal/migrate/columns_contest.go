@@ -4,13 +4,13 @@ import (
 	"slices"
 
 	"caucus/ml/dataset"
-	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 )
 
 // HiddenTest renames the columns of a table that a release up to 0.7.0 has handed out, so that its competition continues;
-// see dataset.FormerNames. It returns the state, and the value for hiddentest.Settings.FormerTarget. The result is saved
+// see dataset.FormerNames. It returns the state, and the value for split.Settings.FormerTarget. The result is saved
 // with the next settings.
-func HiddenTest(s hiddentest.State, whole *dataset.Dataset, source *hiddentest.Source) (_ hiddentest.State, formerTarget string) {
+func HiddenTest(s split.State, whole *dataset.Dataset, source *split.Source) (_ split.State, formerTarget string) {
 	names := whole.FormerNames
 	for i, table := range s.Tables {
 		if !hasAll(table.Names, names) {

@@ -11,10 +11,10 @@ import (
 	"strings"
 	"time"
 
-	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 )
 
-// convertHiddenTest builds a hiddentest.State from the files of 0.6.0, if there are any:
+// convertHiddenTest builds a split.State from the files of 0.6.0, if there are any:
 //
 //	last.json    what the user agreed to share, if the last start had --hand-out
 //	DIGEST.csv   the latest training table given to students
@@ -23,25 +23,25 @@ import (
 //
 // That release drew the test at each start, but saved it only when a student fetched the table. So it is provisional.
 func convertHiddenTest(f *folder) {
-	if _, err := os.Stat(f.Path(hiddentest.StateFile)); !errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Stat(f.Path(split.StateFile)); !errors.Is(err, fs.ErrNotExist) {
 		return
 	}
-	var s hiddentest.State
+	var s split.State
 	var last struct {
 		Content string   `json:"content"`
 		HasTest bool     `json:"has_test"`
 		Dropped []string `json:"dropped"`
 	}
-	if f.readJSON(path.Join(hiddentest.Dir, "last.json"), &last) {
+	if f.readJSON(path.Join(split.Dir, "last.json"), &last) {
 		s.HandsOut = true
 		s.Dropped = last.Dropped
-		s.Provisional = hiddentest.Terms(last.Content, last.HasTest)
+		s.Provisional = split.Terms(last.Content, last.HasTest)
 		s.Agreed = []string{s.Provisional}
 	}
 	for _, file := range f.byAge("*.rows") {
 		table, err := f.readHandedOut(file)
 		if err != nil {
-			f.fail(hiddentest.StateFile, hiddentest.Unreadable(f.Path(file), err))
+			f.fail(split.StateFile, split.Unreadable(f.Path(file), err))
 			return
 		}
 		s.AddTable(table.Names, table.Cells, table.Hidden)
@@ -50,10 +50,10 @@ func convertHiddenTest(f *folder) {
 		s.MarkTrainedOn(s.Tables[len(s.Tables)-1].Names)
 	}
 	for _, file := range f.byAge("board-*.json") {
-		s.Tests = append(s.Tests, hiddentest.SavedTest{Board: path.Base(file), Began: f.modified(file)})
+		s.Tests = append(s.Tests, split.SavedTest{Board: path.Base(file), Began: f.modified(file)})
 	}
 	if !s.IsEmpty() {
-		f.write(hiddentest.StateFile, s.Encode())
+		f.write(split.StateFile, s.Encode())
 	}
 }
 
@@ -82,7 +82,7 @@ func (f *folder) readHandedOut(file string) (table handedOut, err error) {
 // byAge returns the files of the hidden test that match pattern, the oldest first. X.rows comes last if X.csv exists:
 // only the latest table had one, and modification times may have changed when the directory was copied.
 func (f *folder) byAge(pattern string) []string {
-	files, _ := fs.Glob(os.DirFS(f.Path("")), path.Join(hiddentest.Dir, pattern)) // fails only for a malformed pattern
+	files, _ := fs.Glob(os.DirFS(f.Path("")), path.Join(split.Dir, pattern)) // fails only for a malformed pattern
 	age := func(file string) time.Time {
 		if !f.modified(strings.TrimSuffix(file, ".rows") + ".csv").IsZero() {
 			return time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)

@@ -15,7 +15,7 @@ import (
 
 	"caucus/cluster/state"
 	"caucus/internal/settings"
-	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 )
 
 // stored is the folder with what each release has written.
@@ -104,7 +104,7 @@ func storedNodes(t *testing.T) (nodes []storedNode) {
 
 // summary is what a node or its neighbours read from its settings and its hidden test.
 func summary(t *testing.T, folder state.Files) string {
-	contest, err := hiddentest.Peek(folder)
+	contest, err := split.Peek(folder)
 	check(t, err)
 	l := settings.ReadLast(folder)
 	text := fmt.Sprintln(l.Effective.Flags(), l.Privacy.Flags(), l.Task, l.Script, l.As, l.WasServed(), l.Notes)
@@ -195,10 +195,10 @@ func TestEachStepHasAFixture(t *testing.T) {
 
 func TestFolderWithoutItsKeyIsMigrated(t *testing.T) {
 	path := copyOf(t, "0.6.0/state/nodes/teacher", nil)
-	want, err := hiddentest.Peek(Peek(path))
+	want, err := split.Peek(Peek(path))
 	check(t, err)
 	check(t, os.Remove(filepath.Join(path, "secret.json")))
-	got, err := hiddentest.Peek(migrated(t, path))
+	got, err := split.Peek(migrated(t, path))
 	check(t, err)
 	if got.IsEmpty() || !reflect.DeepEqual(got.Tables, want.Tables) {
 		t.Error("the hidden rows are lost")
@@ -209,7 +209,7 @@ func TestDamagedHiddenTestIsNotTakenForNone(t *testing.T) {
 	const file = "contest/fbe539232b2256720c51ceaa.rows"
 	path := copyOf(t, "0.6.0/state/nodes/teacher", files{file: "damaged"})
 	before := contentOf(t, path)
-	_, peekErr := hiddentest.Peek(Peek(path))
+	_, peekErr := split.Peek(Peek(path))
 	for _, err := range []error{peekErr, Folder(open(t, unsynced, path))} {
 		if err == nil || !strings.Contains(err.Error(), filepath.FromSlash(file)) {
 			t.Errorf("got %v", err)

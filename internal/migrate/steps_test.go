@@ -15,7 +15,7 @@ import (
 	"caucus/cluster/state"
 	"caucus/internal/settings"
 	"caucus/ml"
-	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 	"caucus/node/addon/labels"
 	"caucus/node/scoring/sample"
 	"caucus/node/team"
@@ -134,7 +134,7 @@ var stepCases = []struct {
 	{
 		name: "the hidden test of 0.6.0 keeps its table and leaderboards", fixture: "0.6.0/state/nodes/teacher",
 		read: func(t *testing.T, f *state.Folder) any {
-			s, err := hiddentest.Peek(f)
+			s, err := split.Peek(f)
 			check(t, err)
 			return []any{s.HandsOut, s.Provisional != "", len(s.Tables), len(s.Tables[0].Drawn), len(s.Tests)}
 		},

@@ -10,8 +10,8 @@
 //	ShuffleKeys          row order                        folds, heldout, hidden rows' draw  sent as row positions
 //	Fingerprint          what the model does not see      train: is this a training row?     stored in model files
 //	Encoded.Hash*        what the model does not see      heldout: the vote for a row        no
-//	CellHash*, RowKeys   number format, column names      hiddentest: records, row ids       stored
-//	PrintedHash*         number format, column names      hiddentest: order, image ids       stored
+//	CellHash*, RowKeys   number format, column names      split: records, row ids            stored
+//	PrintedHash*         number format, column names      split: order, image ids            stored
 //	FeatureKey           column order, the label          labels: is this a correction?      stored
 //	ShortHash            nothing                          labels: sampling, transfers        sent
 //	SecretID             the label, later drops           labels: rows with dropped columns  stored
@@ -28,11 +28,11 @@
 //
 //	Rule                 Ignores                          Needed by
 //	Duplicates           unused columns                   dataset: keep duplicates in one fold
-//	RepeatByChance       row order                        hiddentest: hide duplicates together
+//	RepeatByChance       row order                        split: hide duplicates together
 //	Index.Search, Find   missing columns, fewer digits    heldout: find asked rows in the training table
-//	Index.FindRounded    also the way of rounding         hiddentest: withhold the rows of a test file
-//	Matching             sorting, renumbering, edits      hiddentest: follow rows from one version of a file to the next
-//	Unaccounted          ids that other cells contradict  hiddentest: ask before unrecognised rows leave
-//	FindSubset           names, transformed columns       hiddentest: find hidden rows in a notebook's X
-//	JoinByID             edits, if there is an id column  hiddentest: undo edits in a test file
+//	Index.FindRounded    also the way of rounding         split: withhold the rows of a test file
+//	Matching             sorting, renumbering, edits      split: follow rows from one version of a file to the next
+//	Unaccounted          ids that other cells contradict  split: ask before unrecognised rows leave
+//	FindSubset           names, transformed columns       split: find hidden rows in a notebook's X
+//	JoinByID             edits, if there is an id column  split: undo edits in a test file
 package rowmatch

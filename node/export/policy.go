@@ -37,7 +37,7 @@ type Policy struct {
 }
 
 // NewPolicy returns the policy of a node that is about to start. It adds what the user agrees to to r.Test.State. The
-// error is a *hiddentest.ConfirmationError if the node must not start before the user has answered.
+// error is a *split.ConfirmationError if the node must not start before the user has answered.
 func NewPolicy(ctx context.Context, r *Request) (p Policy, err error) {
 	r.Model.trainedOn = fileVersion(r.Model.File)
 	p.Dropped = r.Model.DroppedFeatures(r.Drop)

@@ -17,6 +17,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/train"
 	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 	"caucus/node/export"
 	"caucus/node/privacy"
 )
@@ -144,8 +145,8 @@ func newNode(t *testing.T, name string) (export.Node, *state.Folder) {
 
 // handOut draws a hidden test from the table of m, and saves it in folder.
 func handOut(t *testing.T, folder *state.Folder, m export.Model) hiddentest.Config {
-	outcome := must(hiddentest.Change(hiddentest.State{}, hiddentest.Settings{
-		Source:       must(hiddentest.ReadSource(m.File, "", m.Table, "")),
+	outcome := must(split.Change(split.State{}, split.Settings{
+		Source:       must(split.ReadSource(m.File, "", m.Table, "")),
 		HandOutTyped: true,
 	}))
 	if err := outcome.Hidden.Prepare(m.Card()); err != nil {
@@ -155,7 +156,7 @@ func handOut(t *testing.T, folder *state.Folder, m export.Model) hiddentest.Conf
 	if err := outcome.State.Commit(folder, nil, func() error { return nil }); err != nil {
 		t.Fatal(err)
 	}
-	must(outcome.Offered.Save(folder.Path(hiddentest.Dir)))
+	must(outcome.Offered.Save(folder.Path(split.Dir)))
 	return hiddentest.Config{State: outcome.State, Offered: outcome.Offered, Test: outcome.Hidden}
 }
 

@@ -10,6 +10,7 @@ import (
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
 	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 	"caucus/node/privacy"
 )
 
@@ -68,11 +69,11 @@ func (r *Request) otherNodes() []Node {
 }
 
 // stateOf returns the competitions of a node.
-func (r *Request) stateOf(n Node) (hiddentest.State, error) {
+func (r *Request) stateOf(n Node) (split.State, error) {
 	if n.IsSelf {
 		return r.Test.State, nil
 	}
-	return hiddentest.Peek(n.Files)
+	return split.Peek(n.Files)
 }
 
 // sharedTest returns the --test file of a node, if teammates are or will be scored on it.
@@ -111,13 +112,13 @@ func (m Model) sharedColumns(dropped []string, minRows int) []string {
 func (m Model) canRereadFile() bool { return isRegular(m.File) && fileVersion(m.File) == m.trainedOn }
 
 // tableRows returns the rows of Table. It prefers the file, which also has ids.
-func (m Model) tableRows() hiddentest.TrainingRows {
+func (m Model) tableRows() split.TrainingRows {
 	if m.canRereadFile() {
-		if rows, err := hiddentest.ReadTrainingRows(m.File, m.Sheet); err == nil {
+		if rows, err := split.ReadTrainingRows(m.File, m.Sheet); err == nil {
 			return rows
 		}
 	}
-	return hiddentest.NewTrainingRows(m.Table.FeatureNames(), m.Table.Len(), m.Table.Row)
+	return split.NewTrainingRows(m.Table.FeatureNames(), m.Table.Len(), m.Table.Row)
 }
 
 // fileVersion returns a text that changes when the file does.

@@ -10,7 +10,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
 	"caucus/ml"
-	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 )
 
 // This file searches a model's training rows for those of a hidden test.
@@ -41,7 +41,7 @@ func (r *Request) newRowCheck(ctx context.Context) (func() error, error) {
 func (r *Request) whenTestsChange(check func() error) func() error {
 	testsVersion := func() (version string) {
 		for _, n := range r.otherNodes() {
-			version += fmt.Sprintln(fileVersion(n.Files.Path(hiddentest.StateFile)), r.sharedTest(n))
+			version += fmt.Sprintln(fileVersion(n.Files.Path(split.StateFile)), r.sharedTest(n))
 		}
 		return version
 	}
@@ -115,7 +115,7 @@ func (r *Request) mayAsk(n Node) bool {
 
 // countHidden returns how many of the model's training rows the competition of node n withholds. It returns 0 if the
 // training rows are unknown, as for an ONNX file without --data.
-func (r *Request) countHidden(ctx context.Context, contest hiddentest.State, n Node) (count int) {
+func (r *Request) countHidden(ctx context.Context, contest split.State, n Node) (count int) {
 	m := r.Model
 	card := m.Card()
 	test := r.sharedTest(n)
@@ -130,14 +130,14 @@ func (r *Request) countHidden(ctx context.Context, contest hiddentest.State, n N
 	features := ml.Names(card.Columns)
 	hasFingerprints := ml.IsBuiltIn(m.Model)
 	if hasFingerprints && m.IsLoaded && contest.HasTableLike(features) && isRegular(contest.File) {
-		if rows, err := hiddentest.FindTrainingRows(ctx, m.Model, contest.File, contest.Sheet); err == nil {
+		if rows, err := split.FindTrainingRows(ctx, m.Model, contest.File, contest.Sheet); err == nil {
 			count = contest.CountHidden(rows)
 		}
 	}
-	var rows hiddentest.TrainingRows
+	var rows split.TrainingRows
 	switch {
 	case m.Rows != nil:
-		rows = hiddentest.NewTrainingRows(features, len(m.Rows), func(i int) ml.Row { return m.Rows[i] })
+		rows = split.NewTrainingRows(features, len(m.Rows), func(i int) ml.Row { return m.Rows[i] })
 		rows.Total = card.Rows
 	case m.Table == nil || m.IsHandedOut: // the class has a handed-out table anyway
 		return count
@@ -160,7 +160,7 @@ func (r *Request) limitsOfOwnNodes() map[identity.ID]int {
 	limits := map[identity.ID]int{}
 	for _, n := range r.otherNodes() {
 		secrets, err := state.Peek(n.Files.Path(""))
-		other, _ := hiddentest.Peek(n.Files) // ignore the error: then the user has agreed to nothing
+		other, _ := split.Peek(n.Files) // ignore the error: then the user has agreed to nothing
 		if err != nil || hasAgreed(other, contest) {
 			continue
 		}
@@ -171,7 +171,7 @@ func (r *Request) limitsOfOwnNodes() map[identity.ID]int {
 		if !n.Lends || other.HandsOut || !isRegular(n.Data) {
 			continue
 		}
-		rows, err := hiddentest.ReadTrainingRows(n.Data, n.Sheet)
+		rows, err := split.ReadTrainingRows(n.Data, n.Sheet)
 		if err != nil {
 			continue
 		}
@@ -186,6 +186,6 @@ func (r *Request) limitsOfOwnNodes() map[identity.ID]int {
 }
 
 // hasAgreed reports whether the user has agreed that the lender's model leaves with hidden rows of the contest.
-func hasAgreed(lender, contest hiddentest.State) bool {
+func hasAgreed(lender, contest split.State) bool {
 	return slices.Contains(lender.Copies, contest.ExportConfirmation("", 0).Code)
 }

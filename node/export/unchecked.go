@@ -8,7 +8,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/rowmatch"
-	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 )
 
 // uncheckedTests returns a warning for each of the user's nodes that has a hidden test for the model's target, unless
@@ -34,7 +34,7 @@ func (r *Request) uncheckedTests() (warnings []string) {
 
 // mayHaveTarget reports whether a hidden test is for a model's target. An unnamed target, as in an ONNX file, may be
 // any. So may one that the table with the model's features lacks, since a column can be renamed.
-func mayHaveTarget(contest hiddentest.State, model ml.Card) bool {
+func mayHaveTarget(contest split.State, model ml.Card) bool {
 	target := model.Target
 	for _, table := range contest.Tables {
 		if rowmatch.SharesNames(ml.Names(model.Columns), table.Names) && ml.FindName(table.Names, target) < 0 {
@@ -50,14 +50,14 @@ func mayHaveTarget(contest hiddentest.State, model ml.Card) bool {
 }
 
 // isTrainedOnHandOut reports whether this process has trained the model on the table that n hands out.
-func (r *Request) isTrainedOnHandOut(contest hiddentest.State, n Node) bool {
+func (r *Request) isTrainedOnHandOut(contest split.State, n Node) bool {
 	if !ml.IsBuiltIn(r.Model.Model) || r.Model.IsLoaded {
 		return false
 	}
 	if n.IsSelf && r.Test.Offered != nil {
 		return true
 	}
-	handedOut, err := n.Files.ReadFile(filepath.Join(hiddentest.Dir, contest.Digest+".csv"))
+	handedOut, err := n.Files.ReadFile(filepath.Join(split.Dir, contest.Digest+".csv"))
 	return err == nil && r.Model.canRereadFile() && hasContent(r.Model.File, handedOut)
 }
 

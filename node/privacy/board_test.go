@@ -13,7 +13,7 @@ import (
 	"caucus/ml/table"
 	"caucus/ml/train"
 	"caucus/node"
-	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 )
@@ -55,7 +55,7 @@ func testLeaderboardScoreSurvivesHostSettingChanges(t *simulation.T) {
 	has(t, markOfBo(ana), `,1,"it was scored while the test still had the column weight; its score was`)
 	check(t, ana.Close())
 
-	boards, _ := filepath.Glob(filepath.Join(keeper.StateRoot, "*", hiddentest.Dir, "board-*.json"))
+	boards, _ := filepath.Glob(filepath.Join(keeper.StateRoot, "*", split.Dir, "board-*.json"))
 	check(t, os.WriteFile(boards[0], []byte(`{"damaged`), 0o600))
 	start(t, keeper).asOwner("GET /report.csv")
 	kept, err := os.ReadFile(boards[0] + ".damaged")
@@ -149,7 +149,7 @@ func testSuspectedTestLeakageIsFlaggedAndEarnsNoWeight(t *simulation.T) {
 	}
 	const names = "a,b,diagnosis\n"
 	keeper := keeping(t, learning(t, "ana", names+rows(0, 200, 400), "diagnosis"), names+rows(0, 0, 200))
-	keeper.HiddenTest.Offered = &hiddentest.HandOut{Offer: hiddentest.Offer{Digest: "handed-out"}}
+	keeper.HiddenTest.Offered = &split.HandOut{Offer: split.Offer{Digest: "handed-out"}}
 	cheat := learning(t, "bo", names+rows(1, 0, 200), "diagnosis")
 	var err error
 	cheat.Model, err = train.New(t.Context(), cheat.Table, train.Options{Kind: "tree", Params: map[string]float64{"max_depth": 30}})

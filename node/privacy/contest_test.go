@@ -16,6 +16,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 	"caucus/node/api"
 	"caucus/node/model/lent"
 	"caucus/tests/proxy"
@@ -29,9 +30,9 @@ func teacher(t *simulation.T, rows, label string) node.Config {
 	check(t, os.WriteFile(file, []byte(header+rows), 0o600))
 	whole, err := dataset.Open(file, dataset.Options{Label: label, Drop: []string{"doctor"}})
 	check(t, err)
-	source, err := hiddentest.ReadSource(file, "", whole, "")
+	source, err := split.ReadSource(file, "", whole, "")
 	check(t, err)
-	outcome, err := hiddentest.Change(hiddentest.State{}, hiddentest.Settings{Source: source, HandOutTyped: true})
+	outcome, err := split.Change(split.State{}, split.Settings{Source: source, HandOutTyped: true})
 	check(t, err)
 	out, hidden := outcome.Offered, outcome.Hidden
 	config := learning(t, "teacher", string(out.CSV), label)
@@ -236,7 +237,7 @@ func keeping(t testing.TB, c node.Config, test string, drop ...string) node.Conf
 	file := filepath.Join(t.TempDir(), "test.csv")
 	check(t, os.WriteFile(file, []byte(test), 0o600))
 	var err error
-	c.HiddenTest.Test, err = hiddentest.OpenTest(t.Context(), file, c.Model.Card(), drop, nil)
+	c.HiddenTest.Test, err = split.OpenTest(t.Context(), file, c.Model.Card(), drop, nil)
 	check(t, err)
 	return c
 }

@@ -36,10 +36,10 @@ func (r result) whyIncomparable() string {
 }
 
 // tolerance is how many test rows may be edited for a score that keeps its rank: 5%, and at least one.
-func (t *Test) tolerance() int { return max(1, t.Len()/20) }
+func (t grader) tolerance() int { return max(1, t.Len()/20) }
 
 // mismatch returns the value for r.Mismatch. p has r's predictions, and is empty if they were not saved.
-func (t *Test) mismatch(r result, p predictionSet) string {
+func (t grader) mismatch(r result, p predictionSet) string {
 	if column := t.lacks(r.Columns); column != "" {
 		return "it was scored while the test still had the column " + column
 	}
@@ -47,21 +47,21 @@ func (t *Test) mismatch(r result, p predictionSet) string {
 		return "it was scored while the test lacked the column " + column
 	}
 	// If the training table has changed too, the model keeps its rank until it is trained on the new one.
-	if r.EditedRows > t.tolerance() && r.Table == t.table {
+	if r.EditedRows > t.tolerance() && r.Table == t.Table {
 		return "it was " + editedNote(r.EditedRows)
 	}
 	return ""
 }
 
 // gainedColumn returns a column that r's model had to do without, and that the test has now, or "".
-func (t *Test) gainedColumn(r result, p predictionSet) string {
+func (t grader) gainedColumn(r result, p predictionSet) string {
 	if r.Lacks == "" {
 		return ""
 	}
 	var card team.Card
 	_ = json.Unmarshal(p.Submission.Card, &card) // ignore the error: r.Lacks is checked even without a card
 	for _, name := range append([]string{r.Lacks}, ml.Names(card.Columns)...) {
-		if t.asked.Has(name) && !slices.Contains(r.Columns, name) {
+		if t.Inputs.Has(name) && !slices.Contains(r.Columns, name) {
 			return name
 		}
 	}
@@ -69,7 +69,7 @@ func (t *Test) gainedColumn(r result, p predictionSet) string {
 }
 
 // editedRows counts the test rows whose features have changed since r's model predicted them (p).
-func (t *Test) editedRows(r result, p predictionSet) int {
+func (t grader) editedRows(r result, p predictionSet) int {
 	if p.Asked == nil {
 		return 0
 	}
@@ -88,7 +88,7 @@ func (t *Test) editedRows(r result, p predictionSet) int {
 	}
 	names := p.Columns
 	if names == nil { // the score was saved without them
-		names = t.asked.List
+		names = t.Inputs.List
 	}
 	for _, indexes := range t.locateColumns(names) {
 		count(p.Asked, indexes)
@@ -103,18 +103,18 @@ func (t *Test) editedRows(r result, p predictionSet) int {
 }
 
 // findColumns returns the index of each name among the test's columns, or -1.
-func (t *Test) findColumns(names []string) (indexes []int) {
+func (t grader) findColumns(names []string) (indexes []int) {
 	for _, name := range names {
-		indexes = append(indexes, t.asked.Find(name))
+		indexes = append(indexes, t.Inputs.Find(name))
 	}
 	return indexes
 }
 
 // locateColumns returns the possible indexes of an earlier test's columns. A name that is gone may have become any new one.
-func (t *Test) locateColumns(names []string) (possible [][]int) {
+func (t grader) locateColumns(names []string) (possible [][]int) {
 	indexes := t.findColumns(names)
 	var added []int
-	for j := range t.asked.List {
+	for j := range t.Inputs.List {
 		if !slices.Contains(indexes, j) {
 			added = append(added, j)
 		}
@@ -132,14 +132,14 @@ func (t *Test) locateColumns(names []string) (possible [][]int) {
 }
 
 // hashColumns returns a hash of each row's cells in some columns, by row id. It returns nil if an index is -1.
-func (t *Test) hashColumns(indexes []int) map[uint64]uint64 {
+func (t grader) hashColumns(indexes []int) map[uint64]uint64 {
 	if slices.Contains(indexes, -1) {
 		return nil
 	}
 	hashes := map[uint64]uint64{}
-	for i, id := range distinct(t.ids) {
-		if hashes[id] = t.hashes[i]; t.images == nil {
-			hashes[id] = rowmatch.PrintedHash(ml.Row(table.Pick(t.asked.Values[i], indexes)))
+	for i, id := range distinct(t.IDs) {
+		if hashes[id] = t.Hashes[i]; !t.HasImages {
+			hashes[id] = rowmatch.PrintedHash(ml.Row(table.Pick(t.Inputs.Values[i], indexes)))
 		}
 	}
 	return hashes
@@ -177,4 +177,14 @@ func (r result) withoutColumns() result {
 		r.Mismatch = "it was scored before the test changed"
 	}
 	return r
+}
+
+// lacks returns the first of columns that was dropped or deleted from the test, or "". A renamed column is still there.
+func (t grader) lacks(columns []string) string {
+	for _, name := range columns {
+		if !t.Inputs.Has(name) && t.Columns.Has(name) {
+			return name
+		}
+	}
+	return ""
 }

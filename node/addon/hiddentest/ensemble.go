@@ -22,10 +22,10 @@ type submission struct {
 	Predictions map[uint64]ml.Prediction // keyed by row id; numbers are in the test's unit
 }
 
-func (t *Test) submissionOf(m *team.Member, predictions []ml.Prediction, ballots []vote.Ballot) submission {
+func (t grader) submissionOf(m *team.Member, predictions []ml.Prediction, ballots []vote.Ballot) submission {
 	s := submission{Predictions: map[uint64]ml.Prediction{}}
 	s.Card, _ = json.Marshal(m.Card) // cannot fail: cards are sent as JSON
-	for i, id := range distinct(t.ids) {
+	for i, id := range distinct(t.IDs) {
 		if p := predictions[i]; p.Abstain == "" {
 			s.Predictions[id] = ml.Prediction{Label: p.Label, Probabilities: p.Probabilities, Number: ballots[i].Predicted()}
 		} else {
@@ -37,8 +37,8 @@ func (t *Test) submissionOf(m *team.Member, predictions []ml.Prediction, ballots
 
 // ensembleScore returns the out-of-fold score of the ensemble of the prediction sets, and the members whose votes are in it.
 // self is the test's owner, who need not have a prediction set.
-func (t *Test) ensembleScore(self *team.Member, predictionSets map[identity.ID]predictionSet) (figure float64, members []identity.ID) {
-	v, ids := t.viewOf(self, predictionSets), distinct(t.ids)
+func (t grader) ensembleScore(self *team.Member, predictionSets map[identity.ID]predictionSet) (figure float64, members []identity.ID) {
+	v, ids := t.viewOf(self, predictionSets), distinct(t.IDs)
 	rows := t.rowsFor(v)
 	for j, m := range v.Voters {
 		saved := predictionSets[m.ID].Submission.Predictions
@@ -49,7 +49,7 @@ func (t *Test) ensembleScore(self *team.Member, predictionSets map[identity.ID]p
 		for i, id := range ids {
 			predictions[i] = saved[id]
 		}
-		ballots, err := m.Ballots(t.asked.For(m.Card.Card, m.Names), predictions)
+		ballots, err := m.Ballots(t.Inputs.For(m.Card.Card, m.Names), predictions)
 		if err != nil { // the file is damaged
 			continue
 		}
@@ -62,7 +62,7 @@ func (t *Test) ensembleScore(self *team.Member, predictionSets map[identity.ID]p
 }
 
 // viewOf rebuilds a team from the cards in the prediction sets, as if all its members were online. Its models must not be asked.
-func (t *Test) viewOf(self *team.Member, predictionSets map[identity.ID]predictionSet) *team.View {
+func (t grader) viewOf(self *team.Member, predictionSets map[identity.ID]predictionSet) *team.View {
 	cards := map[identity.ID]team.Card{self.ID: self.Card}
 	for id, p := range predictionSets {
 		var card team.Card
@@ -72,7 +72,7 @@ func (t *Test) viewOf(self *team.Member, predictionSets map[identity.ID]predicti
 	}
 	facts := team.Facts{Self: cluster.Member{ID: self.ID, Online: true}, Cards: map[identity.ID]*team.Profile{}}
 	for id, card := range cards {
-		card.Target = t.target // the column may have been renamed
+		card.Target = t.Target // the column may have been renamed
 		// A member publishes these fields some time after its model, so a saved card may or may not have them. Reset them, so
 		// that the score does not depend on when the member was asked.
 		card.Folds, card.Credit, card.LeakCheck = team.FoldsReady, nil, team.LeakCheck{}
@@ -92,8 +92,8 @@ func (t *Test) viewOf(self *team.Member, predictionSets map[identity.ID]predicti
 
 // hasStaleDigests reports whether a saved card describes the handed-out table, although its digests differ from the owner's.
 // They are keyed with the member's token at that time, which its join or a removal has since replaced.
-func (t *Test) hasStaleDigests(owner, saved *team.Profile) bool {
-	if t.table == "" || saved.Rows != owner.Rows || owner.MatchOf(saved) >= team.SameOrder {
+func (t grader) hasStaleDigests(owner, saved *team.Profile) bool {
+	if t.Table == "" || saved.Rows != owner.Rows || owner.MatchOf(saved) >= team.SameOrder {
 		return false
 	}
 	mismatched, _ := owner.MismatchedColumn(saved)
@@ -101,10 +101,10 @@ func (t *Test) hasStaleDigests(owner, saved *team.Profile) bool {
 }
 
 // rowsFor returns the test's rows with their true labels, and without votes.
-func (t *Test) rowsFor(v *team.View) []validation.Row {
+func (t grader) rowsFor(v *team.View) []validation.Row {
 	rows, votes := make([]validation.Row, t.Len()), collect.NoVotes(v, t.Len())
-	for i, location := range v.Similarity().Locate(t.asked, nil) {
-		rows[i] = validation.NewRow(v, t.answers[i], votes[i], location)
+	for i, location := range v.Similarity().Locate(t.Inputs, nil) {
+		rows[i] = validation.NewRow(v, t.Answers[i], votes[i], location)
 	}
 	t.SetFolds(rows)
 	return rows
@@ -112,12 +112,12 @@ func (t *Test) rowsFor(v *team.View) []validation.Row {
 
 // SetFolds sets each row's Index, which selects its cross-validation fold. Duplicates of a row, and the rows of one person,
 // get the same Index, and so share a fold.
-func (t *Test) SetFolds(rows []validation.Row) {
+func (t grader) SetFolds(rows []validation.Row) {
 	indexes := map[uint64]int{}
 	for i := range rows {
-		group := t.ids[i]
-		if len(t.units) > 0 {
-			group = uint64(t.units[i])
+		group := t.IDs[i]
+		if len(t.Units) > 0 {
+			group = uint64(t.Units[i])
 		}
 		if _, ok := indexes[group]; !ok {
 			indexes[group] = len(indexes)
@@ -127,9 +127,9 @@ func (t *Test) SetFolds(rows []validation.Row) {
 }
 
 // independentRows counts the test's rows, but those of one group only once.
-func (t *Test) independentRows() int {
-	if len(t.units) > 0 {
-		return len(rowmatch.Count(t.units))
+func (t grader) independentRows() int {
+	if len(t.Units) > 0 {
+		return len(rowmatch.Count(t.Units))
 	}
 	return t.Len()
 }
@@ -137,17 +137,17 @@ func (t *Test) independentRows() int {
 // baselinePrediction returns the prediction of the constant baseline, or "": the majority class, or the median, of the
 // training rows of the test's owner. Members already know that from the owner's card, while the test's own most common label
 // would be a leak. If the card does not have it, it is taken from the predictions of the owner's model (own).
-func (t *Test) baselinePrediction(card ml.Card, own predictionSet) (answer string) {
+func (t grader) baselinePrediction(card ml.Card, own predictionSet) (answer string) {
 	switch {
-	case t.isNumber && (card.Number.Min != card.Number.Max || card.Number.Support > 0):
+	case t.IsNumber && (card.Number.Min != card.Number.Max || card.Number.Support > 0):
 		return ml.Number(card.Number.Typical).String()
-	case !t.isNumber && card.Facts != nil && card.Facts.Always != "":
+	case !t.IsNumber && card.Facts != nil && card.Facts.Always != "":
 		return card.Facts.Always
 	}
 	var numbers []float64
 	counts := map[string]int{}
 	for _, predicted := range slices.Sorted(maps.Values(own.Said)) {
-		if number, ok := ml.ReadNumber(predicted); ok && t.isNumber {
+		if number, ok := ml.ReadNumber(predicted); ok && t.IsNumber {
 			numbers = append(numbers, number)
 		} else if predicted != "" {
 			counts[predicted]++
@@ -164,9 +164,9 @@ func (t *Test) baselinePrediction(card ml.Card, own predictionSet) (answer strin
 }
 
 // gradeBaseline returns the score of predicting one value for every row.
-func (t *Test) gradeBaseline(v *team.View, answer string) float64 {
+func (t grader) gradeBaseline(v *team.View, answer string) float64 {
 	b := vote.Ballot{Label: v.ClassIndex(answer)}
-	if t.isNumber {
+	if t.IsNumber {
 		b.Number, _ = ml.ReadNumber(answer)
 	} else if b.Label < 0 {
 		return math.NaN()

@@ -11,6 +11,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/node/addon/hiddentest/split"
 	"caucus/node/api"
 	"caucus/node/team"
 )
@@ -109,7 +110,7 @@ func (c *Contest) followMember(ctx context.Context, owner identity.ID, to Audien
 	}()
 	var text []byte
 	for {
-		reply, err := c.team.Cluster.Ask(ctx, owner, topicNextBoard, []byte(string(to)+" "+digest(text)))
+		reply, err := c.team.Cluster.Ask(ctx, owner, topicNextBoard, []byte(string(to)+" "+split.Digest(text)))
 		if err != nil {
 			return
 		}
@@ -132,7 +133,7 @@ func (c *Contest) handleNextBoard(ctx context.Context, from identity.ID, questio
 		if err != nil {
 			return nil, err
 		}
-		if digest(text) != known {
+		if split.Digest(text) != known {
 			return compress(text, dictionary), nil
 		}
 		dictionary = text

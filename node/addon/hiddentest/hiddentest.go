@@ -33,6 +33,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/node/addon/hiddentest/split"
 	"caucus/node/api"
 	"caucus/node/privacy"
 	"caucus/node/server"
@@ -44,13 +45,13 @@ var topicTable = cluster.Topic{Name: "table", Request: cluster.SingleItem(api.Se
 
 // Config describes this node's role in a competition. The zero value is an ordinary member with its own table.
 type Config struct {
-	Test    *Test    // the hidden test, if this node owns it
-	Offered *HandOut // the training table that this node gives to the members, if any
-	Takes   bool     // the node has no table or model of its own, so it accepts the competition's training table
-	Taken   *HandOut // the competition's training table, if this node received it and trained on it
-	State   State    // the competition state that Test and Offered belong to
-	Gate    *Gate    // holds back the table and the test's rows until State is saved to disk
-	Edits   string   // see Impact.Edits
+	Test    *split.Test    // the hidden test, if this node owns it
+	Offered *split.HandOut // the training table that this node gives to the members, if any
+	Takes   bool           // the node has no table or model of its own, so it accepts the competition's training table
+	Taken   *split.HandOut // the competition's training table, if this node received it and trained on it
+	State   split.State    // the competition state that Test and Offered belong to
+	Gate    *Gate          // holds back the table and the test's rows until State is saved to disk
+	Edits   string         // see split.Impact.Edits
 
 	MayHandOut func() bool // reports whether Offered and Test are meant for the node's current team; nil means yes
 }
@@ -69,7 +70,7 @@ type Contest struct {
 	token   identity.Token // the team's secret when c.sealed was encrypted; a new one invalidates that cache
 
 	mu             sync.Mutex
-	next           Offer       // describes the table that this node will train on at its next start
+	next           split.Offer // describes the table that this node will train on at its next start
 	nextEdits      string      // how that table differs from Taken; see HandOut.EditsSince
 	firstOrganiser identity.ID // the first member seen to own a hidden test; preferred if several do
 }
@@ -78,7 +79,7 @@ type Contest struct {
 // --here, test rows go only to models on this machine, such as copies of teammates' models.
 func Start(s *server.Server, config Config) (*Contest, error) {
 	t := s.Team
-	c := &Contest{Config: config, team: t, dir: t.Folder.Path(Dir), sent: s.Sent}
+	c := &Contest{Config: config, team: t, dir: t.Folder.Path(split.Dir), sent: s.Sent}
 	halfWritten, _ := fs.Glob(os.DirFS(c.dir), "*.tmp") // left by a crash; they may hold columns that the user has since made private
 	for _, name := range halfWritten {
 		_ = os.Remove(filepath.Join(c.dir, name))
@@ -87,15 +88,15 @@ func Start(s *server.Server, config Config) (*Contest, error) {
 	switch {
 	case c.Offered != nil: // an organiser takes no table
 	case c.Taken != nil:
-		c.next, err = c.Taken.Offer, c.Taken.saveAsTaken(c.dir)
+		c.next, err = c.Taken.Offer, c.Taken.SaveAsTaken(c.dir)
 	case c.Takes:
-		_ = os.Remove(filepath.Join(c.dir, takenFile)) // forget a table taken from an earlier team, if any
+		split.ForgetTaken(c.dir) // a table of an earlier team
 	}
 	if err != nil {
 		return nil, err
 	}
 	if c.Test != nil {
-		c.scorekeeper = newScorekeeper(t, c.Test, c.dir, s.Here)
+		c.scorekeeper = newScorekeeper(t, &c.Test.TestSet, c.dir, s.Here)
 		c.scorekeeper.isActive = c.isTestActive
 		t.Cluster.Handle(topicScore, c.scorekeeper.handleScore)
 	}
@@ -189,7 +190,7 @@ func (c *Contest) seal() ([]byte, error) {
 		return nil, errors.New("this node's table is meant for another team")
 	}
 	if c.sealed == nil {
-		if err := c.Offered.noteSent(c.team.Folder); err != nil {
+		if err := c.Offered.MarkSent(c.team.Folder); err != nil {
 			c.team.Log.Warn("the table is not handed out", "error", err)
 			return nil, err
 		}
@@ -202,7 +203,7 @@ func (c *Contest) seal() ([]byte, error) {
 	if c.sealed == nil || token != c.token {
 		table := *c.Offered
 		table.Keeper, table.KeeperName = c.team.Folder.Key().ID(), c.team.Folder.Name()
-		c.sealed, c.token = table.seal(token), token
+		c.sealed, c.token = seal(&table, token), token
 	}
 	return c.sealed, nil
 }
@@ -221,12 +222,12 @@ func (c *Contest) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	w.Header().Set("Cache-Control", "no-store")
 	v := c.team.CurrentView()
-	m, offer := c.organiserOf(v), Offer{}
+	m, offer := c.organiserOf(v), split.Offer{}
 	if m == nil {
 		m = v.Self
 	}
 	if m.HasTarget() {
-		offer = Offer{Target: m.Target, As: asOf(m.Number != nil)}
+		offer = split.NewOffer(m.Target, m.Number != nil)
 	}
 	if m.HandsOut != "" {
 		offer.Keeper, offer.KeeperName, offer.Digest = m.ID, m.Name, m.HandsOut
@@ -235,7 +236,7 @@ func (c *Contest) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var err error
 	switch {
 	case offer.Digest == "" || r.URL.Query().Get("rows") == "false":
-		_, err = w.Write((&HandOut{Offer: offer}).seal(token))
+		_, err = w.Write(seal(&split.HandOut{Offer: offer}, token))
 	case m == v.Self:
 		if err = c.send(w); err == nil {
 			c.sent.Add(privacy.LinkHolders, api.SentTables, 1)
@@ -274,7 +275,7 @@ func (c *Contest) fetch(ctx context.Context, m *team.Member) error {
 	if t.Keeper = m.ID; m.Profile == nil || t.Digest != m.HandsOut || len(t.CSV) == 0 {
 		return errors.New("the table does not match the sender's model card")
 	}
-	if err := t.saveAsTaken(c.dir); err != nil {
+	if err := t.SaveAsTaken(c.dir); err != nil {
 		return err
 	}
 	edits := t.EditsSince(c.Taken)
@@ -299,7 +300,7 @@ func (c *Contest) FetchTable(ctx context.Context) error {
 }
 
 // organiserName returns the present name of the member who made an offer.
-func (c *Contest) organiserName(o Offer) string {
+func (c *Contest) organiserName(o split.Offer) string {
 	return cmp.Or(c.team.Cluster.Name(o.Keeper), o.KeeperName)
 }
 

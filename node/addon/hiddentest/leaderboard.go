@@ -78,7 +78,7 @@ func (k *scorekeeper) board(to Audience) *api.Board {
 	}
 	board := &api.Board{Keeper: nameOf(v.Self), Target: v.Self.Target, Rows: k.test.Len(), IsNumber: v.Self.Number != nil, Entries: []api.Entry{}}
 	isOwner := to == Owner || to == archive
-	board.IsMain, board.Note = isOwner || v.Self.HandsOut != "", k.test.note()
+	board.IsMain, board.Note = isOwner || v.Self.HandsOut != "", k.test.Note()
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.followToken(false)

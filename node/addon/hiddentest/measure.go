@@ -17,6 +17,7 @@ import (
 	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/ml/table"
+	"caucus/node/addon/hiddentest/split"
 	"caucus/node/api"
 	"caucus/node/input"
 	"caucus/node/queue"
@@ -55,7 +56,7 @@ type reply struct {
 // A scorekeeper scores each member on the test when it joins or changes its model. Members are asked concurrently.
 type scorekeeper struct {
 	team      *team.Team
-	test      *Test
+	test      grader
 	file      string // path of the results file, relative to the state directory
 	localOnly bool
 	saved     chan struct{} // tells updateReferences that the results have changed
@@ -70,9 +71,9 @@ type scorekeeper struct {
 	busy       map[identity.ID]bool
 }
 
-func newScorekeeper(t *team.Team, test *Test, dir string, localOnly bool) *scorekeeper {
-	k := &scorekeeper{team: t, test: test, file: filepath.Join(Dir, test.board), localOnly: localOnly, replies: map[identity.ID]reply{}, busy: map[identity.ID]bool{}}
-	k.saved, k.references = make(chan struct{}, 1), readReferences(t.Folder, test.board)
+func newScorekeeper(t *team.Team, test *split.TestSet, dir string, localOnly bool) *scorekeeper {
+	k := &scorekeeper{team: t, test: grader{test}, file: filepath.Join(split.Dir, test.Board), localOnly: localOnly, replies: map[identity.ID]reply{}, busy: map[identity.ID]bool{}}
+	k.saved, k.references = make(chan struct{}, 1), readReferences(t.Folder, test.Board)
 	_ = os.MkdirAll(dir, 0o700) // ignore the error: saving the results will report it
 	var err error
 	if k.results, err = readResults(t.Folder.Path(k.file)); err != nil {
@@ -182,7 +183,7 @@ func (k *scorekeeper) measure(ctx context.Context, v *team.View, m *team.Member)
 		time.AfterFunc(retryDelay, func() { k.forgetFailure(m.ID) })
 	}
 	now.IsTooGood, now.Key = r.IsTooGood, k.keyOf(m)
-	now.Card, now.Questions = hashCard(0, m), k.test.hashes
+	now.Card, now.Questions = hashCard(0, m), k.test.Hashes
 	if !m.IsLender() && m.Lent == nil {
 		_ = k.team.Folder.Remove(votesFile(m.ID)) // ignore the error: usually there is no file
 	} else if now.Predictions != nil && by.LentInUse == nil && m.ID != v.Self.ID {
@@ -214,7 +215,7 @@ func (k *scorekeeper) forgetFailure(id identity.ID) {
 
 // ask sends the test's rows to m and scores its predictions.
 func (k *scorekeeper) ask(ctx context.Context, v *team.View, m *team.Member) (predictions []ml.Prediction, predicted predictionSet, r result, err error) {
-	given := k.test.asked.For(m.Card.Card, m.Names)
+	given := k.test.Inputs.For(m.Card.Card, m.Names)
 	limits := collect.Limits{Timeout: 30 * time.Second, BatchCells: 50_000}
 	if predictions, err = collect.Ask(team.WithContentKind(ctx, api.SentTestRows), v, m, given, limits); err != nil {
 		return nil, predicted, r, err
@@ -228,28 +229,28 @@ func (k *scorekeeper) ask(ctx context.Context, v *team.View, m *team.Member) (pr
 	}
 	predicted = k.test.predictionSetOf(v, ballots)
 	r = k.test.score(v, m, ballots, predicted)
-	r.Columns = slices.DeleteFunc(ml.Names(m.Columns), func(name string) bool { return m.IsImageModel() || !k.test.asked.Has(name) })
+	r.Columns = slices.DeleteFunc(ml.Names(m.Columns), func(name string) bool { return m.IsImageModel() || !k.test.Inputs.Has(name) })
 	predicted.Used = k.test.hashColumns(k.test.findColumns(r.Columns))
 	r.ByCopy = m.LentInUse != nil
 	if !m.IsImageModel() {
-		r.Lacks = reach.Printable(m.Lacks(k.test.asked.Names), 60)
+		r.Lacks = reach.Printable(m.Lacks(k.test.Inputs.Names), 60)
 	}
 	for i, p := range predictions { // hash the probabilities too, because the voting weights depend on them
-		r.Answers += table.Hash(k.test.ids[i], fmt.Sprintf("%d %.6g %.4f", p.Label, p.Number, p.Probabilities))
+		r.Answers += table.Hash(k.test.IDs[i], fmt.Sprintf("%d %.6g %.4f", p.Label, p.Number, p.Probabilities))
 	}
 	predicted.Answers, predicted.Submission = r.Answers, k.test.submissionOf(m, predictions, ballots)
 	return predictions, predicted, r, nil
 }
 
 // keyOf hashes the test's inputs, in order, and m's card. Saved votes with the same key can be used without reordering.
-func (k *scorekeeper) keyOf(m *team.Member) uint64 { return hashCard(k.test.order, m) }
+func (k *scorekeeper) keyOf(m *team.Member) uint64 { return hashCard(k.test.Order, m) }
 
 func hashCard(start uint64, m *team.Member) uint64 {
 	card, _ := json.Marshal(m.Card.Card) // cannot fail: cards are sent as JSON
 	return table.Hash(start, string(card))
 }
 
-func votesFile(id identity.ID) string { return filepath.Join(Dir, "votes-"+string(id)+".gob") }
+func votesFile(id identity.ID) string { return filepath.Join(split.Dir, "votes-"+string(id)+".gob") }
 
 func (k *scorekeeper) saveVotes(file string, votes any) {
 	if err := collect.Save(k.team.Folder, file, votes); err != nil {
@@ -274,7 +275,7 @@ func (k *scorekeeper) votesOf(v *team.View, m *team.Member) (saved votes) {
 		return saved
 	}
 	var indexes []int
-	for _, hash := range k.test.hashes {
+	for _, hash := range k.test.Hashes {
 		indexes = append(indexes, slices.Index(saved.Questions, hash))
 	}
 	if saved.Card != hashCard(0, m) || slices.Contains(indexes, -1) {
@@ -291,13 +292,13 @@ func (c *Contest) Evidence(v *team.View) (asked input.Rows, answers []string, al
 	if k == nil {
 		return asked, nil, nil, nil
 	}
-	all = collect.NoVotes(v, len(k.test.answers))
+	all = collect.NoVotes(v, len(k.test.Answers))
 	for j, m := range v.Voters {
 		its := k.votesOf(v, m)
 		if len(its.Predictions) != len(all) {
 			continue
 		}
-		ballots, _ := m.Ballots(k.test.asked.For(m.Card.Card, m.Names), its.Predictions) // cannot fail: ask has checked them
+		ballots, _ := m.Ballots(k.test.Inputs.For(m.Card.Card, m.Names), its.Predictions) // cannot fail: ask has checked them
 		for i, b := range ballots {
 			if its.IsTooGood && j > 0 {
 				b.Origin = vote.SuspectedLeak
@@ -305,11 +306,11 @@ func (c *Contest) Evidence(v *team.View) (asked input.Rows, answers []string, al
 			all[i][j] = b
 		}
 	}
-	return k.test.asked, k.test.answers, all, k.test.units
+	return k.test.Inputs, k.test.Answers, all, k.test.Units
 }
 
 // SetFolds assigns the rows of Evidence to folds. This node must own a test.
-func (c *Contest) SetFolds(rows []validation.Row) { c.Test.SetFolds(rows) }
+func (c *Contest) SetFolds(rows []validation.Row) { c.scorekeeper.test.SetFolds(rows) }
 
 // IsReady reports whether every member of v has been asked about this node's test. It is true if there is no test.
 func (c *Contest) IsReady(v *team.View) bool {

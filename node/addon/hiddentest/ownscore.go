@@ -11,6 +11,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/node/addon/hiddentest/split"
 	"caucus/node/api"
 	"caucus/node/team"
 )
@@ -54,11 +55,11 @@ func (k *scorekeeper) scoreOf(id identity.ID, version string) *api.Mark {
 		return nil
 	}
 	r.Reason = cmp.Or(r.NotNow, r.whyUnranked())
-	board := &api.Board{IsNumber: k.test.isNumber, Entries: []api.Entry{r.entry(id, k.test.isNumber, false)}}
+	board := &api.Board{IsNumber: k.test.IsNumber, Entries: []api.Entry{r.entry(id, k.test.IsNumber, false)}}
 	rank(board, "", false)
 	// The test's version is a hash of its labels. The node's password is hashed in too, or a member could guess the labels
 	// and check each guess against the digest.
-	test := digest(fmt.Appendln(nil, k.team.Folder.Key().HashKey(), k.test.board, k.test.version, k.test.order))
+	test := split.Digest(fmt.Appendln(nil, k.team.Folder.Key().HashKey(), k.test.Board, k.test.Version, k.test.Order))
 	entry := board.Entries[0]
 	isOutdated := r.Reason == "" && (r.IsOutdated || r.EditedRows > 0)
 	return &api.Mark{Figure: entry.Figure, Text: entry.Text, Reason: r.Reason, Test: test, IsOutdated: isOutdated}

@@ -14,6 +14,7 @@ import (
 	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/ml/table"
+	"caucus/node/addon/hiddentest/split"
 	"caucus/node/api"
 	"caucus/node/scoring/collect"
 	"caucus/node/team"
@@ -42,7 +43,7 @@ type ensembleKey struct {
 const withheldNote = "the ensemble's score is hidden until somebody submits a new model: switching between old models would reveal test labels"
 
 func referencesFile(board string) string {
-	return filepath.Join(Dir, "references-"+strings.TrimSuffix(board, ".json")+".gob")
+	return filepath.Join(split.Dir, "references-"+strings.TrimSuffix(board, ".json")+".gob")
 }
 
 func readReferences(folder *state.Folder, board string) (r references) {
@@ -136,7 +137,7 @@ func (k *scorekeeper) updateReferences(ctx context.Context) {
 			r, spent = k.measureReferences(k.team.CurrentView(), counted), key.paid
 		}
 		r.key = key
-		k.saveVotes(referencesFile(k.test.board), r)
+		k.saveVotes(referencesFile(k.test.Board), r)
 		k.mu.Lock()
 		k.references = r
 		// Cache r only if the results have not changed meanwhile. Otherwise r may include prediction sets that key does not describe.

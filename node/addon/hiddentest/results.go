@@ -1,7 +1,6 @@
 package hiddentest
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,111 +9,12 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"caucus/cluster/identity"
 	"caucus/ml/table"
 	"caucus/node/api"
-	"caucus/node/input"
 	"caucus/node/team"
 )
-
-// WithTest returns s with the prepared test t added, and chooses t's leaderboard file. If an earlier test had the same
-// rows, t continues its leaderboard, unless isNew is set.
-func (s State) WithTest(t *Test, isNew bool, now time.Time) State {
-	s.Tests = slices.Clone(s.Tests)
-	i, edits := s.findTest(t)
-	if len(edits) > 0 && !isNew {
-		t.Notes = append(t.Notes, fmt.Sprintf("the test file has changed: %s. %s", strings.Join(edits, ", "), scoresAfterEdit))
-	}
-	if i < 0 || isNew {
-		kept := SavedTest{Board: t.board, Began: now.UTC()}
-		if slices.ContainsFunc(s.Tests, func(other SavedTest) bool { return other.Board == t.board }) {
-			kept.Board = fmt.Sprintf("board-%x-%d.json", t.key, len(s.Tests)+1)
-		}
-		if s.Tests != nil {
-			t.Notes = append(t.Notes, `this is a new test set, so its leaderboard starts empty ("caucus marks" lists the earlier ones)`)
-		}
-		i, s.Tests = len(s.Tests), append(s.Tests, kept)
-	}
-	kept := &s.Tests[i]
-	kept.Key, kept.Source, kept.Target, kept.IsNumber, kept.Rows, kept.Cells = t.key, filepath.Base(t.path), t.target, t.isNumber, t.Len(), t.cells
-	kept.Answer, kept.AnswersLeft = t.answer, false
-	t.board, kept.Note = kept.Board, t.note()
-	if s.HandsOut || t.cells == nil { // if members get a training table, Change has already checked it for test rows
-		return s
-	}
-	if known := s.withhold(t); known > 0 {
-		t.Notes = append(t.Notes, knownNote(known))
-	}
-	return s
-}
-
-// findTest returns the index of the saved test with the same rows as t, or -1. A test file still matches after sorting,
-// corrections or losing up to half of its rows; t's rows then get the ids that they had in the saved test. If several tests
-// match, an exact match wins, then the one from which t lacks the fewest rows, and then the latest. edits lists how the
-// test file differs from the saved one.
-func (s State) findTest(t *Test) (index int, edits []string) {
-	keyBeforeRenaming := t.keyFor(cmp.Or(t.formerTarget, t.target))
-	found := -1
-	var closest *matching
-	for i, kept := range slices.Backward(s.Tests) {
-		isExact := kept.Key == t.key || kept.Key == keyBeforeRenaming || kept.Key == 0 && kept.Board == t.board
-		m := kept.match(t)
-		if isExact {
-			found, closest = i, m
-			break
-		}
-		if m != nil && (closest == nil || len(m.old.Rows) < len(closest.old.Rows)) {
-			found, closest = i, m
-		}
-	}
-	if closest != nil {
-		edits = closest.countAllEdits(t.answer).phrases(t.isNumber)
-		t.cells, t.key = closest.merged(), s.Tests[found].Key
-		t.columns = input.NewNames(t.cells.Names)
-		for k, row := range t.inFile {
-			t.ids[k] = t.cells.Rows[row].ID
-		}
-		t.setVersion()
-	}
-	return found, edits
-}
-
-// match pairs each row of the test file t with a row of the saved test. It returns nil unless t is an edited version of it.
-func (kept SavedTest) match(t *Test) *matching {
-	if kept.Cells == nil || t.cells == nil || kept.Target != t.target || kept.IsNumber != t.isNumber {
-		return nil
-	}
-	m := newMatching(kept.Cells, t.cells)
-	if !m.IsRelated() || 2*len(t.cells.Rows) < len(kept.Cells.Rows) {
-		return nil
-	}
-	if m.FindRows(t.answer, t.unused); slices.Contains(m.From, -1) {
-		return nil
-	}
-	return m
-}
-
-// withhold keeps a test file's rows from being given to members as training data, by marking them in every known table. It
-// returns how many of them have already been sent.
-func (s *State) withhold(t *Test) (known int) {
-	s.Tables = slices.Clone(s.Tables)
-	for k, old := range s.Tables {
-		table := old.edited(func(*row) {})
-		for _, i := range equalRows(table, t.cells, t.answer) {
-			switch {
-			case i < 0:
-			case s.wasSent(table.Rows[i]):
-				known++
-			case table.Rows[i].Side == handedOut:
-				table.Rows[i].Side = withheld
-			}
-		}
-		s.Tables[k] = table
-	}
-	return known
-}
 
 const maxResults = 1000 // per leaderboard, so that a member who keeps changing its identity cannot fill the disk
 
@@ -196,8 +96,8 @@ func (k *scorekeeper) recordResult(m *team.Member, r result, predicted predictio
 		return
 	}
 	r.Model, r.Tries = m.Kind, old.Tries
-	r.Version, r.Order, r.Card = k.test.version, k.test.order, hashCard(0, m)
-	r.Table, r.IsMailed = k.test.table, m.IsMailed()
+	r.Version, r.Order, r.Card = k.test.Version, k.test.Order, hashCard(0, m)
+	r.Table, r.IsMailed = k.test.Table, m.IsMailed()
 	r.Latest = scoringRun{table.Hash(r.Version+r.Order, r.Table), m.Version, r.Answers}
 	isUpgraded := old.Card != r.Card && k.hasSavedCard(m, old)
 	if isUpgraded {
@@ -212,7 +112,7 @@ func (k *scorekeeper) recordResult(m *team.Member, r result, predicted predictio
 		r = old
 	} else if hasAnswered {
 		k.saveVotes(k.test.predictionFile(m.ID), predicted)
-		r.Asked = k.test.version
+		r.Asked = k.test.Version
 		r.Earlier = earlierAnswers(old, r)
 		if k.isNewTry(old, r) && !isRefitted && !slices.Contains(r.Earlier, r.Answers) {
 			r.Tries++
@@ -284,7 +184,7 @@ func (k *scorekeeper) save() {
 func (c *Contest) ScoreArchive() []api.Marks {
 	self, all := c.team.CurrentView().Self, []api.Marks{}
 	for i, kept := range c.State.Tests {
-		marks := api.Marks{Number: i + 1, Began: kept.Began, Source: kept.Source, IsCurrent: c.Test != nil && c.Test.board == kept.Board}
+		marks := api.Marks{Number: i + 1, Began: kept.Began, Source: kept.Source, IsCurrent: c.Test != nil && c.Test.Board == kept.Board}
 		if marks.IsCurrent {
 			marks.Board = c.scorekeeper.board(archive)
 			all = append(all, marks)

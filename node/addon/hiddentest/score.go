@@ -11,10 +11,15 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/rowmatch"
+	"caucus/node/addon/hiddentest/split"
 	"caucus/node/scoring/collect"
 	"caucus/node/team"
 	"caucus/node/vote"
 )
+
+// A grader scores predictions on a test set, and decides whether stored scores still fit it. It does no I/O.
+type grader struct{ *split.TestSet }
 
 // A predictionSet holds one model's predictions on a test. It is saved so that the member can be rescored, even while
 // offline, when the test's owner corrects the true labels.
@@ -34,20 +39,20 @@ type predictionSet struct {
 
 // predictionSetOf turns a model's votes into a predictionSet. Every row is scored, so that skipping hard rows gains nothing: an
 // abstention counts as a wrong label or, in a regression, as predicting the median of this node's training targets.
-func (t *Test) predictionSetOf(v *team.View, ballots []vote.Ballot) predictionSet {
-	p := predictionSet{Said: map[uint64]string{}, Labels: t.labels, Right: map[uint64]string{}, Asked: map[uint64]uint64{}}
-	p.Columns = t.asked.List
-	for i, id := range distinct(t.ids) {
-		p.Right[id], p.Asked[id] = t.answers[i], t.hashes[i]
+func (t grader) predictionSetOf(v *team.View, ballots []vote.Ballot) predictionSet {
+	p := predictionSet{Said: map[uint64]string{}, Labels: t.Labels, Right: map[uint64]string{}, Asked: map[uint64]uint64{}}
+	p.Columns = t.Inputs.List
+	for i, id := range distinct(t.IDs) {
+		p.Right[id], p.Asked[id] = t.Answers[i], t.Hashes[i]
 		switch b := ballots[i]; {
-		case t.isNumber && b.Abstain != "":
+		case t.IsNumber && b.Abstain != "":
 			p.Said[id] = strconv.FormatFloat(v.Self.Number.Typical, 'g', -1, 64)
-		case t.isNumber:
+		case t.IsNumber:
 			p.Said[id] = strconv.FormatFloat(b.Predicted(), 'g', -1, 64)
 		case b.Abstain != "":
 			p.Said[id] = ""
-		case b.Label == v.ClassIndex(t.answers[i]):
-			p.Said[id] = t.answers[i]
+		case b.Label == v.ClassIndex(t.Answers[i]):
+			p.Said[id] = t.Answers[i]
 		default:
 			p.Said[id] = v.Labels[b.Label]
 		}
@@ -56,7 +61,7 @@ func (t *Test) predictionSetOf(v *team.View, ballots []vote.Ballot) predictionSe
 }
 
 // score computes m's result. A model gets no score if it answered no row or was trained on rows of the test.
-func (t *Test) score(v *team.View, m *team.Member, ballots []vote.Ballot, predicted predictionSet) (r result) {
+func (t grader) score(v *team.View, m *team.Member, ballots []vote.Ballot, predicted predictionSet) (r result) {
 	voted, trainedOn := 0, 0
 	for _, b := range ballots {
 		if b.Abstain == "" {
@@ -73,7 +78,7 @@ func (t *Test) score(v *team.View, m *team.Member, ballots []vote.Ballot, predic
 		r.Figure, r.Reason = 0, "it abstained on every row"
 	case trainedOn > maxTrainedOn:
 		r.Figure, r.Reason = 0, "it was trained on test rows"
-	case t.isGivenAway:
+	case t.IsGivenAway:
 	case v.Self.HandsOut != "" || m.LentInUse != nil:
 		// Check only models trained on the handed-out table, and local copies. Any other member's node reports which test rows
 		// it was trained on, and its model may beat the score on its card just because its own data is harder than the test.
@@ -95,14 +100,14 @@ func isTooGood(m *team.Member, figure float64, rows int) bool {
 }
 
 // grade returns the accuracy of the predictions in p or, for a regression, their mean absolute error.
-func (t *Test) grade(p predictionSet) (figure float64) {
-	for i, id := range distinct(t.ids) {
+func (t grader) grade(p predictionSet) (figure float64) {
+	for i, id := range distinct(t.IDs) {
 		predicted := p.Said[id]
-		if t.isNumber {
+		if t.IsNumber {
 			number, _ := strconv.ParseFloat(predicted, 64)
-			right, _ := ml.ReadNumber(t.answers[i])
+			right, _ := ml.ReadNumber(t.Answers[i])
 			figure += math.Abs(number - right)
-		} else if t.isSameClass(predicted, t.answers[i]) {
+		} else if t.isSameClass(predicted, t.Answers[i]) {
 			figure++
 		}
 	}
@@ -111,26 +116,26 @@ func (t *Test) grade(p predictionSet) (figure float64) {
 
 // isSameClass reports whether two labels are spellings of one class, such as bad and Bad. Saved predictions have the spelling
 // of an earlier version of the table, so never compare them with ==.
-func (t *Test) isSameClass(a, b string) bool {
-	i, j := ml.MatchLabel(t.labels, a), ml.MatchLabel(t.labels, b)
+func (t grader) isSameClass(a, b string) bool {
+	i, j := ml.MatchLabel(t.Labels, a), ml.MatchLabel(t.Labels, b)
 	if i < 0 && j < 0 { // a test file can have classes that the table lacks
 		return ml.MatchLabel([]string{a}, b) == 0
 	}
 	return i == j
 }
 
-func (t *Test) predictionFile(id identity.ID) string {
-	return filepath.Join(Dir, fmt.Sprintf("votes-%s-%s.gob", strings.TrimSuffix(t.board, ".json"), id))
+func (t grader) predictionFile(id identity.ID) string {
+	return filepath.Join(split.Dir, fmt.Sprintf("votes-%s-%s.gob", strings.TrimSuffix(t.Board, ".json"), id))
 }
 
 // rescore updates r for the test as it is now. If the saved predictions are missing or no longer fit, r keeps its score
 // and is flagged as outdated.
 func (k *scorekeeper) rescore(id identity.ID, r result) result {
 	t := k.test
-	r.Version = cmp.Or(r.Version, t.lastVersion, t.version)
-	r.IsOutdated = r.Version != t.version && r.Reason == ""
+	r.Version = cmp.Or(r.Version, t.LastVersion, t.Version)
+	r.IsOutdated = r.Version != t.Version && r.Reason == ""
 	var p predictionSet
-	mayDiffer := r.IsOutdated || r.Order != t.order
+	mayDiffer := r.IsOutdated || r.Order != t.Order
 	if mayDiffer && (!collect.Load(k.team.Folder, t.predictionFile(id), &p) || p.Answers != r.Answers) {
 		p = predictionSet{} // the predictions were not saved
 	}
@@ -144,15 +149,15 @@ func (k *scorekeeper) rescore(id identity.ID, r result) result {
 }
 
 // regrade scores the predictions p of an outdated result on the present labels, if they still fit.
-func (t *Test) regrade(r result, p predictionSet) result {
+func (t grader) regrade(r result, p predictionSet) result {
 	hadOtherAnswers := t.isRecoded(p, r.Figure)
 	// The old predictions don't fit a new unit, nor classes that have a new meaning in the handed-out table.
-	if hadOtherAnswers && (t.isNumber || r.Table != t.table) {
-		r.HadOtherNumbers = t.isNumber
+	if hadOtherAnswers && (t.IsNumber || r.Table != t.Table) {
+		r.HadOtherNumbers = t.IsNumber
 		return r
 	}
 	if figure := t.grade(p); t.canGrade(p) && !math.IsInf(figure, 0) {
-		r.Figure, r.Version, r.IsOutdated = figure, t.version, false
+		r.Figure, r.Version, r.IsOutdated = figure, t.Version, false
 		r.HadOtherAnswers = hadOtherAnswers
 	}
 	return r
@@ -163,17 +168,17 @@ const minRecoded = 3
 
 // isRecoded reports whether the target seems to have a new meaning since p was saved: most numbers have changed, or most
 // labels of some class. A number counts only if it has moved by more than the model's MAE (figure), so rounding is no change.
-func (t *Test) isRecoded(p predictionSet, figure float64) bool {
+func (t grader) isRecoded(p predictionSet, figure float64) bool {
 	rows, changed := map[string]int{}, map[string]int{} // by former class; a regression has only ""
-	for i, id := range distinct(t.ids) {
+	for i, id := range distinct(t.IDs) {
 		class, ok := p.Right[id]
 		if !ok {
 			continue
 		}
-		isSame := t.isSameClass(class, t.answers[i])
-		if t.isNumber {
+		isSame := t.isSameClass(class, t.Answers[i])
+		if t.IsNumber {
 			before, _ := ml.ReadNumber(class)
-			now, _ := ml.ReadNumber(t.answers[i])
+			now, _ := ml.ReadNumber(t.Answers[i])
 			class, isSame = "", math.Abs(now-before) <= figure
 		}
 		rows[class]++
@@ -192,13 +197,16 @@ func (t *Test) isRecoded(p predictionSet, figure float64) bool {
 
 // canGrade reports whether the saved predictions p cover every row of the test, and use no label that has since been
 // renamed.
-func (t *Test) canGrade(p predictionSet) bool {
+func (t grader) canGrade(p predictionSet) bool {
 	isRenamed := map[string]bool{}
 	for _, label := range p.Labels {
-		isRenamed[label] = ml.MatchLabel(t.labels, label) < 0
+		isRenamed[label] = ml.MatchLabel(t.Labels, label) < 0
 	}
-	return !slices.ContainsFunc(distinct(t.ids), func(id uint64) bool {
+	return !slices.ContainsFunc(distinct(t.IDs), func(id uint64) bool {
 		predicted, ok := p.Said[id]
 		return !ok || isRenamed[predicted]
 	})
 }
+
+// distinct returns a copy of the row hashes in which repeats are made unique: 7, 7, 7 becomes 7, 8, 9.
+func distinct(ids []uint64) []uint64 { return rowmatch.MakeDistinct(slices.Clone(ids)) }

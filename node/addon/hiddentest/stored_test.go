@@ -10,6 +10,7 @@ import (
 
 	"caucus/cluster/state"
 	"caucus/ml"
+	"caucus/node/addon/hiddentest/split"
 	"caucus/node/scoring/collect"
 )
 
@@ -33,69 +34,6 @@ func checkFields(t *testing.T, fields []storedField) {
 	}
 }
 
-// storedState decodes only the gob file, since Peek can restore Sent from another one.
-func storedState(t *testing.T, node string, tests int) State {
-	t.Helper()
-	file, err := os.ReadFile(filepath.Join(storedNodes, node, StateFile))
-	if err != nil {
-		t.Fatal(err)
-	}
-	s, err := decode(file)
-	if err != nil || len(s.Tables) != 1 || len(s.Tests) != tests {
-		t.Fatalf("%s has %d tables and %d tests: %v", node, len(s.Tables), len(s.Tests), err)
-	}
-	return s
-}
-
-func TestStoredStateKeepsItsFields(t *testing.T) {
-	s := storedState(t, "tutor", 2)
-	drawn, separate := s.Tests[0], s.Tests[1]
-	if separate.Cells == nil {
-		t.Fatal("the cells of the test file are lost")
-	}
-	checkFields(t, []storedField{
-		{"Dropped", s.Dropped, "[grower]"},
-		{"Agreed", len(s.Agreed), "2"},
-		{"File", s.File, "/tmp/apiary/course.csv"},
-		{"Columns", s.Columns, "[id height water soil blooms]"},
-		{"HandsOut", s.HandsOut, "true"},
-		{"Digest", s.Digest, "45c578a9230f10cb13a3b8c0"},
-		{"Offers", s.Offers, "2"},
-		{"Sent", s.Sent, "1"},
-		{"Key", drawn.Key, "17800163872756129887"},
-		{"Board", drawn.Board, "board-f706e2bba35ee05f.json"},
-		{"Target", drawn.Target, "height"},
-		{"IsNumber", drawn.IsNumber, "true"},
-		{"Rows", drawn.Rows, "36"},
-		{"Began", drawn.Began.Year(), "2027"},
-		{"Note", separate.Note != "", "true"},
-		{"Source", separate.Source, "exam.csv"},
-		{"Cells", len(separate.Cells.Rows), "20"},
-		{"Answer", separate.Answer, "height"},
-	})
-}
-
-func TestStoredTableKeepsItsFields(t *testing.T) {
-	table := storedState(t, "tutor", 2).Tables[0]
-	count := func(passes func(row) bool) int { return len(table.indexes(passes)) }
-	running := storedState(t, "teacher", 1).Tables[0]
-	checkFields(t, []storedField{
-		{"Names", table.Names, "[id grower height water soil blooms]"},
-		{"Counters", running.Counters, "[id]"},
-		{"Drawn", len(running.Drawn), "36"},
-		{"Targets", table.Targets, "[height]"},
-		{"Dropped", table.Dropped, "[grower]"},
-		{"ID", count(func(r row) bool { return r.ID != 0 }), "120"},
-		{"hidden rows", len(running.indexes(row.isHidden)), "36"},
-		{"withheld rows", count(row.isWithheld), "36"},
-		{"Offer", count(func(r row) bool { return r.Offer == 1 }), "84"},
-		{"Position", count(func(r row) bool { return r.Position > 0 }), "84"},
-		{"IsAbsent", count(func(r row) bool { return r.IsAbsent }), "3"},
-		{"IsLearnt", count(func(r row) bool { return r.IsLearnt }), "120"},
-		{"WasHidden", count(func(r row) bool { return r.WasHidden }), "36"},
-	})
-}
-
 func TestStoredVotesKeepTheirFields(t *testing.T) {
 	const ana = "evck4caz4nbr2a2kixq5ue52s5otjm4a" // the student who has lent her model
 	root := t.TempDir()
@@ -107,8 +45,11 @@ func TestStoredVotesKeepTheirFields(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer folder.Close()
-	var test Test
-	test.board = storedState(t, "teacher", 1).Tests[0].Board
+	saved, err := split.Peek(folder)
+	if err != nil || len(saved.Tables) != 1 || len(saved.Tests) != 1 {
+		t.Fatalf("the teacher has %d tables and %d tests: %v", len(saved.Tables), len(saved.Tests), err)
+	}
+	test := grader{&split.TestSet{Board: saved.Tests[0].Board}}
 	var lent votes
 	var scored predictionSet
 	if !collect.Load(folder, votesFile(ana), &lent) || !collect.Load(folder, test.predictionFile(ana), &scored) {
@@ -123,7 +64,7 @@ func TestStoredVotesKeepTheirFields(t *testing.T) {
 		return fmt.Sprint(classes, " with ", probabilities, " probabilities")
 	}
 	const predicted = "map[0:16 1:20] with 72 probabilities"
-	scores := readReferences(folder, test.board)
+	scores := readReferences(folder, test.Board)
 	checkFields(t, []storedField{
 		{"votes.Predictions", summary(lent.Predictions), predicted},
 		{"votes.Key", lent.Key, "17833825973885986898"},

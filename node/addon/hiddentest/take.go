@@ -14,6 +14,7 @@ import (
 	"caucus/cluster/machine"
 	"caucus/cluster/reach"
 	"caucus/cluster/session"
+	"caucus/node/addon/hiddentest/split"
 	"caucus/node/api"
 )
 
@@ -33,11 +34,11 @@ func newClient(m *machine.Machine, link identity.Link) *http.Client {
 }
 
 // FetchOffer asks the node at a join link what its team predicts, and who offers a training table. It needs no local node.
-func FetchOffer(ctx context.Context, m *machine.Machine, link identity.Link) (Offer, error) {
+func FetchOffer(ctx context.Context, m *machine.Machine, link identity.Link) (split.Offer, error) {
 	if link.Token != nil {
 		t, err := get(ctx, m, link, "?rows=false")
 		if err != nil {
-			return Offer{}, err
+			return split.Offer{}, err
 		}
 		return t.Offer, nil
 	}
@@ -45,13 +46,13 @@ func FetchOffer(ctx context.Context, m *machine.Machine, link identity.Link) (Of
 	defer cancel()
 	card, err := api.NewClient(link.URL, "").On(m).CardForJoining(ctx)
 	if err != nil || !card.HasTarget() {
-		return Offer{}, err
+		return split.Offer{}, err
 	}
-	return Offer{Target: card.Target, As: asOf(card.Number != nil)}, nil
+	return split.NewOffer(card.Target, card.Number != nil), nil
 }
 
 // FetchHandOut uses a team's join link to download the training table that one of its members offers with --hand-out.
-func FetchHandOut(ctx context.Context, m *machine.Machine, link identity.Link) (*HandOut, error) {
+func FetchHandOut(ctx context.Context, m *machine.Machine, link identity.Link) (*split.HandOut, error) {
 	t, err := get(ctx, m, link, "")
 	if err == nil && len(t.CSV) == 0 {
 		return nil, errors.New("no member of that team is handing out a table now. Ask its owner to hand it out (--hand-out)")
@@ -59,7 +60,7 @@ func FetchHandOut(ctx context.Context, m *machine.Machine, link identity.Link) (
 	return t, err
 }
 
-func get(ctx context.Context, m *machine.Machine, link identity.Link, query string) (*HandOut, error) {
+func get(ctx context.Context, m *machine.Machine, link identity.Link, query string) (*split.HandOut, error) {
 	if link.Token == nil {
 		return nil, fmt.Errorf("the address %s alone is not enough. Paste the whole join link, with #join=", link.URL)
 	}

@@ -19,7 +19,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/train"
 	"caucus/node"
-	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 	"caucus/node/api"
 )
 
@@ -35,7 +35,7 @@ func contestant(t *testing.T, name string, neighbours float64) node.Config {
 }
 
 // hiddenTest has 30 flowers that no model has seen.
-func hiddenTest(t *testing.T, card ml.Card) *hiddentest.Test {
+func hiddenTest(t *testing.T, card ml.Card) *split.Test {
 	t.Helper()
 	csv := "sepal_length,sepal_width,petal_length,petal_width,species\n"
 	for i := range 10 {
@@ -45,7 +45,7 @@ func hiddenTest(t *testing.T, card ml.Card) *hiddentest.Test {
 	if err := os.WriteFile(path, []byte(csv), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	test, err := hiddentest.OpenTest(t.Context(), path, card, nil, nil)
+	test, err := split.OpenTest(t.Context(), path, card, nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

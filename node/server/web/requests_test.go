@@ -15,7 +15,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"caucus/node"
-	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 	"caucus/node/server"
 	"caucus/tests/proxy"
 )
@@ -67,7 +67,7 @@ func (c *countingProxy) expect(t *testing.T, want string) {
 func startClass(t *testing.T) (teacher, student *node.Node) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	c := contestant(t, "teacher", 5)
-	c.HiddenTest.Test, c.HiddenTest.Offered = hiddenTest(t, c.Model.Card()), &hiddentest.HandOut{Offer: hiddentest.Offer{Digest: "iris"}}
+	c.HiddenTest.Test, c.HiddenTest.Offered = hiddenTest(t, c.Model.Card()), &split.HandOut{Offer: split.Offer{Digest: "iris"}}
 	teacher = startNode(t, c, nil)
 	student = startNode(t, contestant(t, "ana", 7), []*node.Node{teacher})
 	open(t, teacher.URL()).see("#ranking", "ana")

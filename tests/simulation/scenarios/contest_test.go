@@ -15,6 +15,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 	"caucus/node/api"
 	"caucus/tests/simulation/laptop"
 )
@@ -263,7 +264,7 @@ func (s *scenario) checkTaken(p *person) {
 		return
 	}
 	for _, other := range s.people {
-		files, _ := filepath.Glob(filepath.Join(other.Home, "nodes", "*", hiddentest.Dir, "*.csv"))
+		files, _ := filepath.Glob(filepath.Join(other.Home, "nodes", "*", split.Dir, "*.csv"))
 		for _, file := range files {
 			text, _ := os.ReadFile(file) // ignore the error: the file may have just been replaced
 			for _, name := range []string{"own.csv", "other.csv"} {

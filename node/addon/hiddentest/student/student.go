@@ -13,14 +13,14 @@ import (
 
 	"caucus/ml/dataset"
 	"caucus/ml/tablefile"
-	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 	"caucus/node/api"
 	"caucus/node/server"
 )
 
 // Config describes the node's table. If Taken is nil, the node is no student's, and the rest is ignored.
 type Config struct {
-	Taken *hiddentest.HandOut
+	Taken *split.HandOut
 	Table *dataset.Dataset // Taken, as the model has read it
 }
 

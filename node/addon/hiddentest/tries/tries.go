@@ -19,6 +19,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/train"
 	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/split"
 	"caucus/node/api"
 	"caucus/node/server"
 	"caucus/node/team"
@@ -28,11 +29,11 @@ const triesFile = "tries.json"
 
 // Config describes the node's table and model.
 type Config struct {
-	Table      *dataset.Dataset    // may be nil
-	FileDigest string              // of Table's file, unless it was handed out
-	Taken      *hiddentest.HandOut // nil unless Table was handed out
-	Params     map[string]string   // the model's hyperparameters, as typed
-	Gate       *hiddentest.Gate    // opens when the node's settings are saved
+	Table      *dataset.Dataset  // may be nil
+	FileDigest string            // of Table's file, unless it was handed out
+	Taken      *split.HandOut    // nil unless Table was handed out
+	Params     map[string]string // the model's hyperparameters, as typed
+	Gate       *hiddentest.Gate  // opens when the node's settings are saved
 }
 
 // submissions keeps a node's history on disk, and asks the test's owner for the score of the current model.
