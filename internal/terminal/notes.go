@@ -20,14 +20,15 @@ type noteLog struct {
 
 func newNoteLog() *noteLog { return &noteLog{said: map[string]bool{}} }
 
-// Show prints warnings at once, and each only once. Of the hints, it keeps the first that has a fix for ShowHint.
+// Show is the terminal's note.Sink. It prints warnings at once, and drops the repeats of those with the style
+// note.Once. Of the hints, it keeps the first that has a fix for ShowHint.
 func (t *Terminal) Show(notes ...note.Note) {
 	for _, n := range notes {
 		t.Advised(note.List{n}.Fixes())
 		if t.listener.Noted != nil {
 			t.listener.Noted(n)
 		}
-		if t.log.admit(n) {
+		if n.Style != note.Once || t.log.admit(n) {
 			t.print(n)
 		}
 	}
@@ -84,10 +85,23 @@ func (l *noteLog) admit(n note.Note) bool {
 	return false
 }
 
+// The labels of notes.
+const (
+	warningLabel = "Note:"
+	hintLabel    = "Hint:"
+)
+
 func (t *Terminal) print(n note.Note) {
-	prefix := "Note:"
-	if n.Severity == note.IsHint {
-		prefix = "Hint:"
+	text := n.String()
+	if n.Style == note.Once {
+		text = plain.Line(text)
 	}
-	fmt.Fprintln(t.Err, prefix, plain.Line(n.String()))
+	switch {
+	case n.Style == note.Unlabelled:
+		fmt.Fprintln(t.Err, text)
+	case n.Severity == note.IsHint:
+		fmt.Fprintln(t.Err, hintLabel, text)
+	default:
+		fmt.Fprintln(t.Err, warningLabel, text)
+	}
 }

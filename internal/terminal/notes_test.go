@@ -57,3 +57,15 @@ func TestWhichNotesACommandPrints(t *testing.T) {
 		})
 	}
 }
+
+func TestNoticesAndStatusesArePrintedEachTime(t *testing.T) {
+	var got strings.Builder
+	out := terminal.New(&got, &got)
+	out.Omit([]string{"saved"})
+	for range 2 {
+		out.Show(note.Notice("saved"), note.Status("%s:\n%s", "a\nb\x1b", note.Lines("c\nd\x1b")))
+	}
+	if want := strings.Repeat("Note: saved\na b:\nc\nd\n", 2); got.String() != want {
+		t.Errorf("got %q, want %q", got.String(), want)
+	}
+}

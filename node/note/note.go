@@ -2,7 +2,10 @@
 // show. A message that one place prints needs no entry in the catalogue, and stays beside its check.
 //
 //	note.MembersOffline.With("members", names) // from the catalogue
-//	note.Warning("line %d is skipped", n) // a one-off
+//	note.Warning("line %d is skipped", n) // a one-off, which a terminal prints once
+//	note.Notice("%s is replaced", path) // a one-off, which it prints each time
+//
+// Code that makes notes returns a List, or passes them to a Sink.
 //
 // Before you add a note, try to claim less, or to do the right thing without a word.
 package note
@@ -23,6 +26,9 @@ type Note struct {
 	Severity Severity
 	Audience Audience
 	Fix      *advice.Advice // what to change; only the owner is told, since it may repeat the node's settings
+
+	Style  Style
+	Advice []advice.Advice // the advice within Text, for a front end that words it differently
 }
 
 // Severity decides whether a front end must show a note.
