@@ -96,7 +96,7 @@ func authorizedLine(key ssh.PublicKey, c Config) string {
 }
 
 // serversFile has the fingerprint of each server's key.
-const serversFile = "tunnel-servers.json"
+const serversFile state.File[map[string]string] = "tunnel-servers.json"
 
 // checkKey trusts a server's host key on first use, and refuses a different one later.
 func (s server) checkKey(folder *state.Folder, shown ssh.PublicKey) error {
@@ -105,9 +105,11 @@ func (s server) checkKey(folder *state.Folder, shown ssh.PublicKey) error {
 		inside = certificate.Key
 	}
 	key := ssh.FingerprintSHA256(inside)
-	keys, path := map[string]string{}, folder.Path(serversFile)
-	b, err := os.ReadFile(path)
-	if !errors.Is(err, os.ErrNotExist) && (json.Unmarshal(b, &keys) != nil || keys == nil) {
+	path := folder.Path(string(serversFile))
+	keys, err := serversFile.Load(folder)
+	if errors.Is(err, os.ErrNotExist) {
+		keys = map[string]string{}
+	} else if err != nil || keys == nil {
 		return fmt.Errorf("the host key of %s cannot be checked, because the saved one is damaged. Delete it: %s", s.host, path)
 	}
 	switch keys[s.address()] {
@@ -115,8 +117,8 @@ func (s server) checkKey(folder *state.Folder, shown ssh.PublicKey) error {
 		return nil
 	case "", ssh.FingerprintSHA256(shown): // first use, or the saved fingerprint is that of the key's certificate
 		keys[s.address()] = key
-		b, _ = json.MarshalIndent(keys, "", " ") // cannot fail for a map of strings
-		return folder.Write(serversFile, b)
+		text, _ := json.MarshalIndent(keys, "", " ") // cannot fail for a map of strings
+		return folder.Write(string(serversFile), text)
 	}
 	return fmt.Errorf("the host key of %s has changed, so it may be somebody else's server. "+
 		"If its owner confirms the %s key %s, delete this file: %s", s.host, inside.Type(), key, path)

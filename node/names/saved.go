@@ -2,15 +2,14 @@ package names
 
 import (
 	"context"
-	"encoding/json"
-	"os"
 
+	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/node/model/upstream"
 	"caucus/node/team"
 )
 
-const savedFile = "names.json" // in the state folder
+const savedFile state.File[saved] = "names.json"
 
 // saved is the content of savedFile.
 type saved struct {
@@ -21,9 +20,11 @@ type saved struct {
 
 // load returns the names that were adopted before the restart, or nil if there are none that this node may use.
 func load(t *team.Team) *saved {
-	var s saved
-	text, _ := os.ReadFile(t.Folder.Path(savedFile)) // the file is missing until names are adopted
-	if json.Unmarshal(text, &s) != nil || s.MembersOnly && !t.CurrentView().Self.MembersOnly {
+	s, err := savedFile.Load(t.Folder)
+	if err != nil { // the file is missing until names are adopted
+		return nil
+	}
+	if s.MembersOnly && !t.CurrentView().Self.MembersOnly {
 		return nil
 	}
 	return &s
@@ -36,11 +37,7 @@ func (n *Finder) save(ctx context.Context, named ml.Model, note string) error {
 	if err != nil {
 		return err
 	}
-	text, err := json.Marshal(saved{adoption, note, n.team.CurrentView().Self.MembersOnly})
-	if err != nil {
-		return err
-	}
-	return n.team.Folder.WriteOrRetry(savedFile, text)
+	return savedFile.SaveOrRetry(n.team.Folder, saved{adoption, note, n.team.CurrentView().Self.MembersOnly})
 }
 
 // restore gives the model the names that it had adopted before the restart, if they still fit.

@@ -2,8 +2,6 @@ package privacy
 
 import (
 	"cmp"
-	"encoding/json"
-	"os"
 	"slices"
 	"sync"
 	"time"
@@ -14,8 +12,9 @@ import (
 	"caucus/node/api"
 )
 
+const sentFile state.File[Counts] = "sent.json"
+
 const (
-	sentFile   = "sent.json" // file in the state directory that stores the Counts
 	saveDelay  = 2 * time.Second
 	maxEntries = 5000 // limit on the counted pairs of recipient and kind of content; a team of a hundred has 700
 
@@ -50,8 +49,8 @@ type Counts struct {
 
 // OpenCounter loads the saved counts. If the file is missing or damaged, it starts at zero and resets Counts.Since.
 func OpenCounter(c *cluster.Cluster, folder *state.Folder) *Counter {
-	var saved Counts
-	if text, err := os.ReadFile(folder.Path(sentFile)); err != nil || json.Unmarshal(text, &saved) != nil {
+	saved, err := sentFile.Load(folder)
+	if err != nil {
 		saved = Counts{Since: time.Now()}
 	}
 	counter := &Counter{cluster: c, folder: folder, since: saved.Since, entries: map[entryKey]*api.Sent{}}
@@ -113,9 +112,5 @@ func (c *Counter) Save() error {
 		c.saving.Stop()
 		c.saving = nil
 	}
-	text, err := json.Marshal(c.counts())
-	if err == nil {
-		err = c.folder.WriteOrRetry(sentFile, text)
-	}
-	return err
+	return sentFile.SaveOrRetry(c.folder, *c.counts())
 }

@@ -7,20 +7,19 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"maps"
-	"os"
 	"reflect"
 	"slices"
 	"time"
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/node/api"
 )
 
-// cardsFile, in the state directory, stores all members' model cards, so that a reply can name the offline members that would
-// have voted.
-const cardsFile = "cards.json"
+// cardsFile has all members' model cards, so that a reply can name the offline members that would have voted.
+const cardsFile state.File[map[identity.ID]savedCard] = "cards.json"
 
 var (
 	// topicCard requests a member's Card; the reply is a cardReply in JSON. The request has the hash of the caller's
@@ -178,8 +177,8 @@ type savedCard struct {
 // own card, so that nothing computed from a View can leak them. Only the model has the unredacted card.
 func (t *Team) loadCards(model ml.Model, own Card) {
 	var saved map[identity.ID]savedCard
-	text, _ := os.ReadFile(t.Folder.Path(cardsFile)) // ignore errors: the file is missing on the first start
-	_ = json.Unmarshal(text, &saved)
+	text, _ := t.Folder.ReadFile(string(cardsFile)) // the file is missing on the first start
+	_ = json.Unmarshal(text, &saved)                // unlike cardsFile.Load, this keeps the other cards if one has a wrong type
 	t.facts.Cards = map[identity.ID]*Profile{}
 	for id, k := range saved {
 		if k.Card.Check() == nil {
@@ -209,11 +208,7 @@ func (t *Team) saveCards() error {
 			saved[id] = savedCard{p.version, p.Card}
 		}
 	}
-	text, err := json.Marshal(saved)
-	if err != nil {
-		return err
-	}
-	return t.Folder.WriteOrRetry(cardsFile, text)
+	return cardsFile.SaveOrRetry(t.Folder, saved)
 }
 
 // WidenTrimmed extends the ranges of columns to those of all voters, unless one of them has published its exact extremes,

@@ -60,7 +60,8 @@ func OpenNamed(names []string, rule NameRule, folder *state.Folder, file string,
 	return n
 }
 
-// read returns the saved bindings.
+// read returns the saved bindings. Unlike state.File, it returns the valid ones beside an error, so that one damaged entry
+// does not free the other names for any newcomer.
 func (n *Named) read() (bound map[identity.ID][]string, err error) {
 	text, err := n.folder.ReadFile(n.file)
 	if err != nil {

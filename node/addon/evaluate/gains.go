@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"maps"
 	"math"
-	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -15,6 +14,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/cluster/session"
+	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/ml/metric"
 	"caucus/node/api"
@@ -22,10 +22,10 @@ import (
 	"caucus/node/vote/weight"
 )
 
-const (
-	gainsFile   = "gains.json" // in the state directory: the teammates' last reports
-	gainTimeout = 2 * time.Second
-)
+// gainsFile has the teammates' last reports.
+const gainsFile state.File[map[identity.ID]api.Gain] = "gains.json"
+
+const gainTimeout = 2 * time.Second
 
 // topicGain asks a member for its api.Gain. Only a user's request does, so an idle team sends nothing. An empty reply
 // means that the member does not report.
@@ -55,8 +55,8 @@ type gains struct {
 
 func startGains(t *team.Team, reports bool) *gains {
 	g := &gains{team: t, reports: reports, told: map[identity.ID]api.Gain{}}
-	text, _ := os.ReadFile(t.Folder.Path(gainsFile)) // most nodes have none
-	if json.Unmarshal(text, &g.last) != nil || g.last == nil {
+	g.last = gainsFile.LoadOrZero(t.Folder)
+	if g.last == nil {
 		g.last = map[identity.ID]api.Gain{}
 	}
 	t.Cluster.Handle(topicGain, g.answer)
@@ -203,8 +203,7 @@ func (g *gains) remember(id identity.ID, gain api.Gain) {
 	}
 	g.last[id] = gain
 	maps.DeleteFunc(g.last, func(id identity.ID, _ api.Gain) bool { return !g.team.IsKnownMember(id) })
-	text, _ := json.Marshal(g.last) // cannot fail: all numbers are finite
-	if err := g.team.Folder.WriteOrRetry(gainsFile, text); err != nil {
+	if err := gainsFile.SaveOrRetry(g.team.Folder, g.last); err != nil {
 		g.team.Log.Warn("cannot save the teammates' scores; this is retried", "error", err)
 	}
 }

@@ -1,17 +1,16 @@
 package lend
 
 import (
-	"encoding/json"
-	"os"
 	"slices"
 	"sync"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/node/team"
 )
 
-// holdersFile, in the state directory, lists the Holders.
-const holdersFile = "lent-to.json"
+// holdersFile lists the Holders.
+const holdersFile state.File[[]identity.ID] = "lent-to.json"
 
 // Holders are the members that may have this node's copy: each that was in the team while the node lent, since teammates
 // pass a copy on, until it has been told of the withdrawal.
@@ -23,11 +22,7 @@ type Holders struct {
 }
 
 func openHolders(t *team.Team) *Holders {
-	h := &Holders{team: t}
-	if text, err := os.ReadFile(t.Folder.Path(holdersFile)); err == nil && json.Unmarshal(text, &h.ids) != nil {
-		h.ids = nil
-	}
-	return h
+	return &Holders{team: t, ids: holdersFile.LoadOrZero(t.Folder)}
 }
 
 // Has reports whether a member may have the copy.
@@ -62,8 +57,7 @@ func (h *Holders) update(change func([]identity.ID) []identity.ID) {
 		return
 	}
 	h.ids = ids
-	text, _ := json.Marshal(ids) // cannot fail for strings
-	if err := h.team.Folder.WriteOrRetry(holdersFile, text); err != nil {
+	if err := holdersFile.SaveOrRetry(h.team.Folder, ids); err != nil {
 		h.team.Log.Warn("saving lending state failed", "error", err)
 	}
 }

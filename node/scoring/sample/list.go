@@ -21,8 +21,9 @@ import (
 // The files lie beside the state directories of the user's nodes. No node's name begins with a dot.
 const (
 	sharedDir = "../.sent-rows"
-	listFile  = sharedDir + "/lists.json"
 	lockFile  = sharedDir + "/lock"
+
+	listFile state.File[record] = sharedDir + "/lists.json"
 )
 
 // ErrDamaged means that nobody knows which rows have left.
@@ -86,16 +87,17 @@ func (r *record) isValid() bool {
 
 // read needs no lock, since the file is replaced atomically.
 func read(folder *state.Folder) (*record, error) {
-	text, err := folder.ReadFile(listFile)
+	r, err := listFile.Load(folder)
 	if errors.Is(err, fs.ErrNotExist) {
 		secret := sha256.Sum256([]byte("caucus sample " + folder.Key().HashKey()))
 		return &record{Secret: fmt.Sprintf("%x", secret), Lists: map[string]*list{}}, nil
-	} else if err != nil {
+	}
+	if err != nil && !errors.Is(err, state.ErrDamaged) {
 		return nil, fmt.Errorf("cannot read the list of sent rows: %w", err)
 	}
-	var r record
-	if json.Unmarshal(text, &r) != nil || !r.isValid() {
-		return nil, fmt.Errorf("%w. Restore %s, or delete it to count from zero", ErrDamaged, folder.Path(listFile))
+	if err != nil || !r.isValid() {
+		path := folder.Path(string(listFile))
+		return nil, fmt.Errorf("%w. Restore %s, or delete it to count from zero", ErrDamaged, path)
 	}
 	return &r, nil
 }
@@ -121,7 +123,7 @@ func update(folder *state.Folder, change func(*record) error) error {
 		return err
 	}
 	if after, _ := json.Marshal(r); !bytes.Equal(after, before) {
-		return folder.Write(listFile, after)
+		return listFile.Save(folder, *r)
 	}
 	return nil
 }
