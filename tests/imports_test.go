@@ -12,7 +12,7 @@ import (
 // longest folder that contains it. It may import packages of that folder and of earlier lines, but not of a neighbour on
 // its own line. A * stands for each subfolder.
 var layers = [][]string{
-	{"internal/plain", "internal/textfile"},
+	{"internal/clock", "internal/plain", "internal/textfile"},
 	{"internal/advice", "internal/ballast", "internal/phrase"},
 	{"ml", "cluster"},
 	{"node/note"},

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/internal/clock"
 )
 
 const (
@@ -121,7 +122,7 @@ func (l *Log) repairRecords(peer identity.ID) {
 	l.spawn(func() {
 		for attempt := 1; ; attempt++ {
 			_, err := l.offer(l.ctx, peer)
-			if !l.repairsAgain(peer, err != nil && attempt < repairAttempts) || !l.sleep(repairDelay) {
+			if !l.repairsAgain(peer, err != nil && attempt < repairAttempts) || !clock.Sleep(l.ctx, repairDelay) {
 				return
 			}
 		}
@@ -139,16 +140,6 @@ func (l *Log) repairsAgain(peer identity.ID, retry bool) bool {
 	}
 	delete(l.repairs, peer)
 	return false
-}
-
-// sleep waits, and reports whether the log is still open.
-func (l *Log) sleep(d time.Duration) bool {
-	select {
-	case <-l.ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }
 
 // LocalState implements memberlist.Delegate. It cannot know its receiver, so it returns only a hash.
@@ -194,7 +185,7 @@ func (l *Log) sweepLoop() {
 			return
 		case <-l.sweepDue:
 		}
-		if l.sleep(repairDelay) {
+		if clock.Sleep(l.ctx, repairDelay) {
 			l.tellOutsiders()
 			l.Sweep(l.ctx)
 		}

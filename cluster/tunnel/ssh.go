@@ -15,6 +15,8 @@ import (
 
 	"golang.org/x/crypto/ssh"
 	"golang.org/x/sync/errgroup"
+
+	"caucus/internal/clock"
 )
 
 // maxForwarded limits concurrent forwarded connections. For each, SSH buffers up to 2 MB that the node has not read.
@@ -143,13 +145,8 @@ func (c idleTimeoutConn) Read(p []byte) (int, error) {
 
 // keepAlive pings the server, so that an idle tunnel does not time out.
 func keepAlive(ctx context.Context, client *ssh.Client, every time.Duration) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(every):
-			client.SendRequest("keepalive@openssh.com", true, nil)
-		}
+	for clock.Sleep(ctx, every) {
+		client.SendRequest("keepalive@openssh.com", true, nil)
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"caucus/cluster/state"
+	"caucus/internal/clock"
 )
 
 // Config says which tunnel to open.
@@ -109,10 +110,7 @@ func (t *Tunnel) reconnectLoop(ctx context.Context, w provider) {
 	for ctx.Err() == nil {
 		err := w.run(ctx, t)
 		_, refused := errors.AsType[refusal](err)
-		select {
-		case <-ctx.Done():
-		case <-time.After(t.backoff(t.failed(err), refused)):
-		}
+		clock.Sleep(ctx, t.backoff(t.failed(err), refused))
 	}
 }
 

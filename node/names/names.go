@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"caucus/internal/clock"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/model/upstream"
@@ -104,12 +105,7 @@ func (n *Finder) Adopt(ctx context.Context, v *team.View) {
 // pollServer updates this node's card when its model server comes up late. A server cannot announce itself, so it is polled
 // once a second until ctx ends.
 func (n *Finder) pollServer(ctx context.Context, _ *team.View) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(time.Second):
-		}
+	for clock.Sleep(ctx, time.Second) {
 		n.mu.Lock()
 		own := n.team.CurrentView().Self
 		if server, ok := own.Model.(ml.Detector); ok {

@@ -14,6 +14,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
+	"caucus/internal/clock"
 	"caucus/ml"
 	"caucus/node/api"
 )
@@ -62,7 +63,8 @@ func (t *Team) exchangeCards() {
 		if err := t.saveCards(); err != nil {
 			t.Log.Warn("cannot save the members' model cards", "error", err)
 		}
-		t.pause(time.Duration(len(v.Members)*len(v.Members)) * 10 * time.Millisecond) // batch the writes of a large team
+		// Batch the writes of a large team.
+		clock.Sleep(t.ctx, time.Duration(len(v.Members)*len(v.Members))*10*time.Millisecond)
 	})
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"caucus/cluster/identity"
+	"caucus/internal/clock"
 	"caucus/node/api"
 	"caucus/node/api/shell"
 	"caucus/node/server"
@@ -93,10 +94,8 @@ func (e *exchange) settleWith(ctx context.Context, id identity.ID) (hasCopy, isS
 		if r, err := e.tell(ctx, m); err == nil && !r.Fetching && len(e.wanted(id)) == 0 {
 			return r.HasYours, true
 		}
-		select {
-		case <-ctx.Done():
+		if !clock.Sleep(ctx, pause) {
 			return false, false
-		case <-time.After(pause):
 		}
 	}
 }
