@@ -23,6 +23,7 @@ import (
 	"caucus/node/api"
 	"caucus/node/event"
 	"caucus/node/export"
+	"caucus/node/port"
 	"caucus/node/privacy"
 	"caucus/node/scoring/heldout"
 	"caucus/node/server"
@@ -61,7 +62,7 @@ type Config struct {
 	TokenFile   string                       // the file that Token was read from, in which an operator may replace it
 	StateRoot   string                       // parent of all state directories; the default is in the user's home
 	Folder      *state.Folder                // the state directory, if it is open already; the node closes it
-	Port        *Port                        // an open port to reuse; if set, the caller must close both Port and Folder
+	Port        *port.Port                   // an open port to reuse; if set, the caller must close both Port and Folder
 	Setup       server.Setup                 // lets the web UI change the node's settings
 	Uploads     *uploads.Store               // files uploaded from the web UI; nil means the store in the state directory
 	LabelsFrom  []string                     // whose labelled rows to learn from: "me", "members" (all), or members' names
@@ -78,7 +79,7 @@ type Config struct {
 	Stop         func()        // is called by POST /stop, and should lead to Close; may be nil
 	StopOnly     func()        // in the demo, like Stop for this node alone
 	IsDemo       bool          // Stop also stops the other nodes of "caucus up"
-	DrainTimeout time.Duration // how long Close waits for requests in flight; 0 means DefaultDrainTimeout
+	DrainTimeout time.Duration // how long Close waits for requests in flight; 0 means port.DefaultDrainTimeout
 	MetricsToken string        // read-only token for /metrics; by default it is derived from the password
 
 	// RestartCommand, if not nil, returns the shell command that restarts this node with one setting changed ("" changes
@@ -128,6 +129,20 @@ func (c Config) OpenFolder() (*state.Folder, error) {
 		}
 	}
 	return m.Disk.OpenFolder(c.StateRoot, cmp.Or(c.Name, "node"))
+}
+
+// OpenPort starts listening on the node's HTTP port. The state directory, c.Folder, must be open.
+func OpenPort(c Config) (*port.Port, error) {
+	return port.Open(port.Config{
+		Machine:      c.Machine.OrThis(),
+		Folder:       c.Folder,
+		Listen:       c.Listen,
+		Join:         c.Join,
+		ServerURL:    c.ServerURL,
+		DrainTimeout: c.DrainTimeout,
+		Events:       c.Events,
+		Log:          c.Log,
+	})
 }
 
 // FormerNames returns the table's dataset.FormerNames, unless the model still uses those: a model file keeps the names

@@ -3,28 +3,26 @@ package node
 import (
 	"fmt"
 	"os"
-	"strconv"
-	"sync"
-	"time"
 
 	"caucus/node/api"
 )
 
 // register lists this node among the machine's running nodes, where commands find its address and password.
 func (n *Node) register() error {
-	running := api.Running{Name: n.Name(), URL: n.url, Password: n.folder.Password(), Started: n.started}
-	running.With = n.mailedFiles
-	running.PID = os.Getpid()
-	running.Folder = n.folder.Path("")
-	running.IsDemo = n.isDemo
+	running := api.Running{
+		Name:     n.Name(),
+		URL:      n.url,
+		Password: n.folder.Password(),
+		Started:  n.started,
+		With:     n.mailedFiles,
+		PID:      os.Getpid(),
+		Folder:   n.folder.Path(""),
+		IsDemo:   n.isDemo,
+	}
 	for _, password := range n.folder.OldPasswords() {
 		running.OldFingerprints = append(running.OldFingerprints, api.Fingerprint(password))
 	}
-	forget, err := running.Save(n.machine)
-	if err == nil && n.port.unregister == nil {
-		n.port.unregister = forget
-	}
-	return err
+	return n.port.Register(running)
 }
 
 // rotatePassword replaces the node's password and the metrics token that is derived from it. Its key and team stay the same.
@@ -40,15 +38,3 @@ func (n *Node) rotatePassword() error {
 	}
 	return nil
 }
-
-// registerStarting lets commands wait for the node of a port, which may first have to train. end may be called again.
-func registerStarting(c Config, port int) (end func()) {
-	starting := api.Running{URL: localURL(port), Password: c.Folder.Password(), Started: time.Now()}
-	remove, err := starting.SaveStarting(c.Machine)
-	if err != nil { // register fails likewise, and reports it
-		return func() {}
-	}
-	return sync.OnceFunc(remove)
-}
-
-func localURL(port int) string { return "http://localhost:" + strconv.Itoa(port) }

@@ -73,17 +73,17 @@ func (n *Node) checkVersions() (found []api.Finding) {
 // tell whether a firewall blocks them.
 func (n *Node) checkAddress(ctx context.Context, here []string) api.Finding {
 	f := api.Finding{Question: canReach, OK: true}
-	url := n.public.URL()
+	url := n.public.PublicURL()
 	local := n.cluster.Self().URL
-	switch closed := n.public.problem(); {
+	switch closed := n.public.TunnelProblem(); {
 	case closed != nil:
 		f.OK, f.What, f.Do = false, "Not from other networks: the tunnel is not open.", closed.Error()
 	case url != "":
 		f.What = "Yes, from everywhere: " + url
 		if problem := reach.Check(ctx, n.machine, url); problem != "" {
 			f.OK, f.What = false, fmt.Sprintf("No. %s does not reach this node: %s.", url, problem)
-			f.Do = "Restart your tunnel. If its URL has changed, set it once: " + n.public.restartCommand("public-url", "NEW")
-			if n.public.tunnel != nil {
+			f.Do = "Restart your tunnel. If its URL has changed, set it once: " + n.restartCommand("public-url", "NEW")
+			if n.public.HasTunnel() {
 				f.Do = "A new address may need a minute. Your own SSH server needs GatewayPorts clientspecified, and the port open in its firewall."
 			}
 		} else if err := n.cluster.CheckAddress(ctx, url); err != nil {
@@ -94,7 +94,7 @@ func (n *Node) checkAddress(ctx context.Context, here []string) api.Finding {
 		f.What = "Yes. Connected: " + phrase.First(here, 3) + "."
 	case strings.HasPrefix(local, "http://127.0.0.1:"):
 		f.OK, f.What = false, "No. This node listens only on the loopback interface."
-		f.Do = "To let others in, restart it with: " + n.public.restartCommand("listen", n.url[strings.LastIndex(n.url, ":"):])
+		f.Do = "To let others in, restart it with: " + n.restartCommand("listen", n.url[strings.LastIndex(n.url, ":"):])
 		if n.machine.Address().IsLoopback() {
 			f.What = "No. This machine has no network connection."
 			f.Do = "Connect it to a network. The node needs no restart."
@@ -103,7 +103,7 @@ func (n *Node) checkAddress(ctx context.Context, here []string) api.Finding {
 		f.OK, f.What, f.Do = false, "No. Only other containers can.", outsideContainer
 	default:
 		f.What = "On your local network, yes, unless a firewall blocks them: " + local
-		f.Do = "For other networks, restart it with a tunnel: " + n.public.withTunnel()
+		f.Do = "For other networks, restart it with a tunnel: " + n.withTunnel()
 	}
 	return f
 }

@@ -202,7 +202,7 @@ func (o *observer) publishProblems(now api.Members) {
 	if hasChanged(api.EventTunnel, now.TunnelProblem) && now.TunnelProblem != "" {
 		o.events.Publish(api.Event{Kind: api.EventTunnel, Detail: now.TunnelProblem})
 	}
-	if url := o.node.public.URL(); hasChanged(api.EventURL, url) {
+	if url := o.node.public.PublicURL(); hasChanged(api.EventURL, url) {
 		o.events.Publish(api.Event{Kind: api.EventURL, URL: url})
 	}
 }

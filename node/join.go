@@ -16,6 +16,7 @@ import (
 	"caucus/cluster/reach"
 	"caucus/cluster/session"
 	"caucus/internal/advice"
+	"caucus/node/port"
 	"caucus/node/team"
 )
 
@@ -42,7 +43,7 @@ func hasTokenOf(f cluster.Finder, link identity.Link) bool {
 func (n *Node) meet(ctx context.Context, isRejoining bool) {
 	timeout := joinTimeout
 	if isRejoining {
-		timeout = rejoinTimeout
+		timeout = port.RejoinTimeout
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -225,7 +226,7 @@ func (n *Node) HasNotJoined() bool {
 // ready returns an error while the node has not joined its team, is locked out of it, or is shutting down. After
 // joinTimeout, a node is ready although its team is unreachable.
 func (n *Node) ready() error {
-	if n.port.isStopping() {
+	if n.port.IsStopping() {
 		return errors.New("this node is shutting down")
 	}
 	if problem := n.provenLockout(); problem != nil {

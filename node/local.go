@@ -18,7 +18,7 @@ func (c Config) finder(ownURL string) cluster.Finder {
 	host, _, _ := net.SplitHostPort(c.Listen) // OpenPort reports an invalid address
 	isLoopback := host == "localhost" || net.ParseIP(host).IsLoopback()
 	if c.Port != nil {
-		isLoopback = c.Port.address().IP.IsLoopback()
+		isLoopback = c.Port.Address().IP.IsLoopback()
 	}
 	sources := cluster.Sources{
 		Multicast:  c.Nearby && m.Multicast && !isLoopback,

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -20,6 +21,7 @@ import (
 	"caucus/node/api"
 	"caucus/node/consensus/history"
 	"caucus/node/event"
+	"caucus/node/port"
 	"caucus/node/privacy"
 	"caucus/node/server"
 	"caucus/node/team"
@@ -30,19 +32,20 @@ type Node struct {
 	url     string // local address, such as http://localhost:5001
 	machine *machine.Machine
 	folder  *state.Folder
-	public  *addresses
+	public  *port.Addresses
 	team    *team.Team
 	recent  *history.Recent
 	addOns  addOnStatus
 	sent    *privacy.Counter
 	cluster *cluster.Cluster
-	port    *Port
+	port    *port.Port
 	log     *slog.Logger
 
-	switches     privacy.Switches
-	audience     atomic.Pointer[Audience]
-	mailedFiles  []string // the files of --with
-	privacyFlags string   // flags that the invitation passes on to teammates
+	restartCommand func(setting, value string) string
+	switches       privacy.Switches
+	audience       atomic.Pointer[Audience]
+	mailedFiles    []string // the files of --with
+	privacyFlags   string   // flags that the invitation passes on to teammates
 
 	events   *event.Stream
 	observer *observer
@@ -74,6 +77,7 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 		mailedFiles: c.MailedFiles,
 	}
 	n.switches = c.Switches
+	n.restartCommand = c.restartCommand
 	n.privacyFlags = c.privacyFlags()
 	n.addOns = noAddOns
 	started := n // keep the pointer for the clean-up: "return nil, err" sets n to nil before the deferred call runs
@@ -91,7 +95,7 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 		}
 		n.onClose(n.port.Close)
 	}
-	n.url = localURL(n.port.localPort)
+	n.url = n.port.URL()
 	n.finder = c.finder(n.url)
 
 	background, stop := context.WithCancel(context.WithoutCancel(ctx))
@@ -99,9 +103,11 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 		stop()
 		return nil
 	})
-	if n.public, err = n.findAddresses(background, c); err != nil {
+	addresses := port.AddressConfig{PublicURL: c.PublicURL, Tunnel: c.Tunnel, Folder: n.folder, Log: n.log}
+	if n.public, err = n.port.WatchAddresses(background, addresses); err != nil {
 		return nil, err
 	}
+	n.onClose(n.public.Close)
 
 	n.SetAudience(c.Audience)
 	c.HiddenTest.MayHandOut = n.mayHandOut
@@ -154,12 +160,12 @@ func (n *Node) newTeam(c Config) (err error) {
 		Machine:  c.Machine,
 		Folder:   n.folder,
 		Kind:     c.Model.Card().Kind,
-		Local:    n.public.Local,
-		Public:   n.public.URL,
+		Local:    n.public.LocalURL,
+		Public:   n.public.PublicURL,
 		Log:      n.log,
 		Links:    c.Join,
 		Sources:  n.finder.Sources,
-		Port:     n.port.address().Port,
+		Port:     n.port.Address().Port,
 		OnJoined: func(ctx context.Context) { n.meet(ctx, isRejoining) },
 		Admin:    c.Admin,
 		Metered:  c.isRemoteStudent(),
@@ -172,9 +178,9 @@ func (n *Node) newTeam(c Config) (err error) {
 	}
 	n.sent = privacy.OpenCounter(n.cluster, n.folder)
 	n.onClose(n.sent.Save)
-	n.onClose(func() error { return n.cluster.Shutdown(n.port.drainDeadline) })
+	n.onClose(func() error { return n.cluster.Shutdown(n.port.DrainDeadline()) })
 	n.countSentRows(c.Model)
-	n.public.cluster.Store(n.cluster)
+	n.public.OnChange(n.cluster.Changed)
 
 	if packed, ok := c.Model.(team.Packed); ok {
 		c.Model = packed.WithWeights(c.Weights)
@@ -197,7 +203,7 @@ func (n *Node) newServer(c Config) *server.Server {
 		}
 	}
 	return &server.Server{
-		Version: c.Version, Origins: c.Origins, Port: n.port.localPort, Events: n.events, Stop: c.Stop, StopOnly: c.StopOnly,
+		Version: c.Version, Origins: c.Origins, Port: n.port.LocalPort(), Events: n.events, Stop: c.Stop, StopOnly: c.StopOnly,
 		Password: n.folder.Password, OldPasswords: n.folder.OldPasswords, RotatePassword: n.rotatePassword, MetricsToken: c.MetricsToken,
 		Team: n.team, Recent: n.recent, Sent: n.sent, Switches: c.Switches, Setup: c.Setup, ClassShares: c.classShares(),
 		Persons: c.recognisedPersons(facts.Again),
@@ -210,15 +216,22 @@ func (n *Node) newServer(c Config) *server.Server {
 func (n *Node) serve(c Config, s *server.Server) error {
 	// List this node among the machine's running nodes first: a node that joins from this machine needs the entry to get
 	// the token.
-	if err := n.register(); err != nil && n.port.unregister == nil { // after a restart on the same Port, the old entry is still valid
+	if err := n.register(); err != nil && !n.port.IsRegistered() { // after a restart on the same Port, the old entry is still valid
 		return fmt.Errorf("registering this node for local commands: %w", err)
 	}
 	n.observe()
-	n.port.begin(n.awaitingTeammates(s.Handler()))
+	handler := s.Handler()
+	if !slices.ContainsFunc(c.Join, n.finder.IsForeign) {
+		handler = n.port.AwaitingTeammates(n.team, handler)
+	}
+	n.port.Begin(handler)
 	if c.Port == nil {
 		n.onClose(n.port.Close)
 	} else {
-		n.onClose(n.releasePort)
+		n.onClose(func() error {
+			n.port.Release(n.cluster)
+			return nil
+		})
 	}
 	return nil
 }
@@ -278,4 +291,4 @@ func (n *Node) WhileJoining(ctx context.Context) (context.Context, context.Cance
 }
 
 // Failed returns a channel that receives an error if the HTTP server stops unexpectedly.
-func (n *Node) Failed() <-chan error { return n.port.failed }
+func (n *Node) Failed() <-chan error { return n.port.Failed() }

@@ -183,7 +183,7 @@ func (n *Node) currentFacts(f privacy.Facts) privacy.Facts {
 	whole := v.Self.Model.Card().CountingPersons(f.Whole.PersonCounts)
 	whole.Persons = f.Whole.Persons
 	f.Name, f.Card, f.Whole = n.Name(), v.Self.Card, whole
-	f.Public = cmp.Or(n.public.URL(), f.Public)
+	f.Public = cmp.Or(n.public.PublicURL(), f.Public)
 	labelled := n.addOns.labels()
 	f.Labelled = labelled.Given[n.Name()] - labelled.Withheld
 	f.SharedLabels, f.WithheldLabels = labelled.Shared, labelled.Withheld

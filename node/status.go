@@ -40,7 +40,7 @@ func (n *Node) members(view *team.View) api.Members {
 		reply.TeamTask = teamTask(view)
 	}
 	n.addAdmin(&reply)
-	if problem := n.public.problem(); problem != nil {
+	if problem := n.public.TunnelProblem(); problem != nil {
 		reply.TunnelProblem, reply.Advice = problem.Error(), advice.In(problem)
 	}
 	if problem := n.JoinProblem(); problem != nil {
@@ -222,8 +222,8 @@ func (n *Node) searchHelp(here, names []string) string {
 		return ""
 	}
 	help := fmt.Sprintf("Nobody else was found. If %s should be online, send them this line:\n  caucus serve --join %q", phrase.First(names, 3), n.JoinLink())
-	if n.public.URL() == "" && n.public.tunnel == nil {
-		help += "\nFrom another network, they need a tunnel to you. Press Ctrl-C, run this, and send the new line:\n  " + n.public.withTunnel()
+	if n.public.PublicURL() == "" && !n.public.HasTunnel() {
+		help += "\nFrom another network, they need a tunnel to you. Press Ctrl-C, run this, and send the new line:\n  " + n.withTunnel()
 	}
 	return help
 }
@@ -237,7 +237,7 @@ func (n *Node) LinkNote() string {
 	link := n.cluster.Link().URL
 	switch {
 	case link != n.cluster.Self().URL: // a teammate's tunnel
-	case strings.HasPrefix(link, "http://") && n.public.URL() == "" && n.public.tunnel == nil && n.machine.InContainer:
+	case strings.HasPrefix(link, "http://") && n.public.PublicURL() == "" && !n.public.HasTunnel() && n.machine.InContainer:
 		return "This node runs in a container, so only other containers can use this link. " + outsideContainer
 	}
 	return ""
@@ -286,4 +286,18 @@ func (n *Node) StillAdopting() (names []string, until time.Time) {
 		}
 	}
 	return names, until
+}
+
+// withTunnel returns the command that starts this node with an address on the Internet.
+func (n *Node) withTunnel() string { return n.restartCommand("tunnel", "srv.us") }
+
+// TunnelNote says that the tunnel is open, or why it is not. Without Config.Tunnel it says nothing.
+func (n *Node) TunnelNote() string {
+	if !n.public.HasTunnel() {
+		return ""
+	}
+	if problem := n.public.TunnelProblem(); problem != nil {
+		return fmt.Sprintf("The tunnel is NOT open: %v\nThis node keeps trying.", problem)
+	}
+	return fmt.Sprintf("The tunnel is open: anyone on the Internet can query %s\nTo close it, press Ctrl-C and run: %s", n.public.PublicURL(), n.restartCommand("tunnel", ""))
 }

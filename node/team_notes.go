@@ -25,7 +25,7 @@ func (n *Node) soleRelayNote() note.List {
 	if !ok || n.isInClass() {
 		return nil
 	}
-	fix := advice.OpenTunnel(n.public.withTunnel())
+	fix := advice.OpenTunnel(n.withTunnel())
 	if relay.ID == n.cluster.Self().ID {
 		fix = advice.AskForTunnel
 	}
@@ -39,10 +39,10 @@ func (n *Node) lostRelayNote() note.List {
 		return nil
 	}
 	lost := note.LostRelay.With("members", cutOff, "member", relay.Name)
-	if n.public.URL() != "" || n.cluster.Link().URL != n.cluster.Self().URL { // the link leads to a tunnel
+	if n.public.PublicURL() != "" || n.cluster.Link().URL != n.cluster.Self().URL { // the link leads to a tunnel
 		return note.List{lost.WithFix(advice.Rejoin(n.joinFlag()))}
 	}
-	return note.List{lost.WithFix(advice.Reconnect(n.public.withTunnel()))}
+	return note.List{lost.WithFix(advice.Reconnect(n.withTunnel()))}
 }
 
 // replicasNote says how to retire replicas if so many are missing that no prediction is confident. A replica without a

@@ -15,6 +15,7 @@ import (
 	"caucus/ml/centroids"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/node/port"
 )
 
 // load reads the settings as "caucus serve" does.
@@ -141,7 +142,7 @@ func TestCompose(t *testing.T) {
 }
 
 func TestTheDefaultsAreThoseOfTheNode(t *testing.T) {
-	if s := settings.Defaults(); s.Groups != centroids.MinRows || s.DrainTimeout != node.DefaultDrainTimeout || !s.IsEmpty() {
+	if s := settings.Defaults(); s.Groups != centroids.MinRows || s.DrainTimeout != port.DefaultDrainTimeout || !s.IsEmpty() {
 		t.Errorf("got %+v", s)
 	}
 }

@@ -19,6 +19,7 @@ import (
 	"caucus/node/addon/uploads"
 	"caucus/node/api"
 	"caucus/node/event"
+	"caucus/node/port"
 	"caucus/node/scoring/sample"
 	"caucus/node/server"
 )
@@ -31,7 +32,7 @@ type runner struct {
 	command settings.Change // what started the process
 	parent  fromParent      // empty unless the owner is a notebook
 	folder  *state.Folder
-	port    *node.Port
+	port    *port.Port
 	files   *uploads.Store
 
 	plan    *plan // the plan of the running node

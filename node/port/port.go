@@ -1,18 +1,25 @@
-package node
+// Package port is the HTTP listener of a node. It chooses the port, holds requests while the node starts or restarts,
+// drains them when it stops, and tracks the [Addresses] at which others reach it.
+package port
 
 import (
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/machine"
+	"caucus/cluster/state"
+	"caucus/internal/clock"
 	"caucus/node/api"
 	"caucus/node/event"
 	"caucus/node/server"
@@ -30,8 +37,21 @@ const noticePeriod = time.Second
 // its way cannot be told from an idle connection.
 const lastCallPeriod = 100 * time.Millisecond
 
+// Config describes a port. Machine and Folder are required.
+type Config struct {
+	Machine      *machine.Machine
+	Folder       *state.Folder   // has the port of the last start, and the password
+	Listen       string          // host:port; the defaults are all interfaces and the first free port from 5001
+	Join         []identity.Link // the nodes to join; those on this machine keep their ports
+	ServerURL    string          // where an external model runs; it keeps its port, too
+	DrainTimeout time.Duration   // how long to wait for requests in flight; 0 means DefaultDrainTimeout
+	Events       *event.Stream   // may be nil
+	Log          *slog.Logger    // may be nil
+}
+
 // A Port is an HTTP listener that outlives restarts of its node. During a restart, requests wait.
 type Port struct {
+	machine      *machine.Machine
 	listeners    []net.Listener // the one of --listen, and perhaps one for local clients
 	localPort    int            // where localhost reaches the node
 	http         *http.Server
@@ -44,7 +64,7 @@ type Port struct {
 	events       *event.Stream
 
 	// The node that stops sets these, and only the goroutine that starts and stops nodes uses them.
-	drainDeadline time.Time     // end of the latest drain, by which the node must also have sent its last votes
+	drainDeadline time.Time
 	teammates     []identity.ID // who was online before a restart
 
 	mu       sync.Mutex
@@ -52,22 +72,10 @@ type Port struct {
 	inFlight *sync.WaitGroup // the requests that Close waits for; see takeInFlight
 }
 
-// A turn is one run of a node on a Port. Each restart begins a new turn.
-type turn struct {
-	isFirst  bool
-	handler  http.Handler
-	begun    chan struct{}     // is closed when there is a handler
-	inFlight sync.WaitGroup    // the requests that a restart waits for
-	conns    map[net.Conn]bool // theirs, which the end of the turn cuts off; guarded by Port.mu
-}
-
-func newTurn() *turn { return &turn{begun: make(chan struct{}), conns: map[net.Conn]bool{}} }
-
 type connKey struct{}
 
-// OpenPort starts listening on the node's HTTP port. The state directory, c.Folder, must be open.
-func OpenPort(c Config) (*Port, error) {
-	c.Machine = c.Machine.OrThis()
+// Open starts listening. Requests wait until Begin is called.
+func Open(c Config) (*Port, error) {
 	listener, err := listen(c)
 	if err != nil {
 		return nil, err
@@ -78,6 +86,7 @@ func OpenPort(c Config) (*Port, error) {
 		return nil, err
 	}
 	p := &Port{
+		machine:      c.Machine,
 		listeners:    listeners,
 		localPort:    portOf(listeners[len(listeners)-1]),
 		failed:       make(chan error, len(listeners)),
@@ -87,7 +96,7 @@ func OpenPort(c Config) (*Port, error) {
 		inFlight:     new(sync.WaitGroup),
 	}
 	p.turn.isFirst = true
-	p.endStarting = registerStarting(c, p.localPort)
+	p.endStarting = p.registerStarting(c.Folder.Password())
 	p.stopping, p.stop = context.WithCancel(context.Background())
 	p.http = server.NewHTTP(http.HandlerFunc(p.answer))
 	p.http.ConnContext = func(ctx context.Context, conn net.Conn) context.Context {
@@ -105,9 +114,23 @@ func (p *Port) serve(l net.Listener) {
 	}
 }
 
-func (p *Port) address() *net.TCPAddr { return p.listeners[0].Addr().(*net.TCPAddr) }
+// Address returns the address that Config.Listen has led to.
+func (p *Port) Address() *net.TCPAddr { return p.listeners[0].Addr().(*net.TCPAddr) }
 
-func (p *Port) isStopping() bool { return p.stopping.Err() != nil }
+// LocalPort returns the port at which localhost reaches the node.
+func (p *Port) LocalPort() int { return p.localPort }
+
+// URL returns the address of the node on this machine, such as http://localhost:5001.
+func (p *Port) URL() string { return "http://localhost:" + strconv.Itoa(p.localPort) }
+
+// Failed returns a channel that receives an error if the HTTP server stops unexpectedly.
+func (p *Port) Failed() <-chan error { return p.failed }
+
+// IsStopping reports whether Close has been called.
+func (p *Port) IsStopping() bool { return p.stopping.Err() != nil }
+
+// DrainDeadline returns the end of the latest drain, by which the node must also have sent its last votes.
+func (p *Port) DrainDeadline() time.Time { return p.drainDeadline }
 
 // isJoinRequest reports whether r is what a starting node asks of another. That fails until the first node runs, or two
 // nodes that join each other would both wait.
@@ -144,7 +167,7 @@ func (p *Port) answer(w http.ResponseWriter, r *http.Request) {
 	if isStream {
 		defer context.AfterFunc(p.stopping, func() { conn.Close() })()
 	}
-	if p.isStopping() {
+	if p.IsStopping() {
 		w.Header().Set("Connection", "close")
 	}
 	switch {
@@ -173,31 +196,8 @@ func (p *Port) cutOff(t *turn) {
 	}
 }
 
-func (t *turn) hasBegun() bool {
-	select {
-	case <-t.begun:
-		return true
-	default:
-		return false
-	}
-}
-
-// awaitHandler waits until the turn has begun. It returns false if the request ends or the port closes before that.
-func (t *turn) awaitHandler(request, stopping context.Context) bool {
-	if t.hasBegun() {
-		return true
-	}
-	select {
-	case <-t.begun:
-		return true
-	case <-request.Done():
-	case <-stopping.Done():
-	}
-	return false
-}
-
-// begin sends all waiting and future requests to handler, until release is called.
-func (p *Port) begin(handler http.Handler) {
+// Begin sends all waiting and future requests to handler, until Release is called.
+func (p *Port) Begin(handler http.Handler) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.endStarting()
@@ -205,14 +205,14 @@ func (p *Port) begin(handler http.Handler) {
 	close(p.turn.begun)
 }
 
-// release ends the turn once its requests are done, or after the drain timeout. New requests wait for the next turn.
-func (p *Port) release() {
+// endTurn ends the turn once its requests are done, or after the drain timeout. New requests wait for the next turn.
+func (p *Port) endTurn() {
 	p.mu.Lock()
 	t := p.turn
 	p.turn = newTurn()
 	p.mu.Unlock()
 	defer p.cutOff(t)
-	if p.isStopping() { // Close has drained the port already
+	if p.IsStopping() { // Close has drained the port already
 		return
 	}
 	ctx, cancel := p.beginDrain()
@@ -240,7 +240,7 @@ func (p *Port) drain(ctx context.Context, requests ...*sync.WaitGroup) {
 // First /readyz fails, while new requests are still served: until those in flight are done, or for noticePeriod. Then the
 // listener closes, and all requests finish. Those that outlast the drain timeout are cut off.
 func (p *Port) Close() error {
-	if p.isStopping() {
+	if p.IsStopping() {
 		return nil
 	}
 	p.endStarting()
@@ -258,10 +258,7 @@ func (p *Port) Close() error {
 	for _, l := range p.listeners {
 		l.Close()
 	}
-	select {
-	case <-time.After(lastCallPeriod):
-	case <-ctx.Done():
-	}
+	clock.Sleep(ctx, lastCallPeriod)
 	p.http.SetKeepAlivesEnabled(false) // closes the idle connections
 	p.drain(ctx, early, p.takeInFlight())
 

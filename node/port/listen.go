@@ -1,4 +1,4 @@
-package node
+package port
 
 import (
 	"cmp"
@@ -6,7 +6,6 @@ import (
 	"log/slog"
 	"net"
 	"net/url"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -27,7 +26,7 @@ func listen(c Config) (net.Listener, error) {
 	}
 	ports := []string{port}
 	if port == "" {
-		last, _ := os.ReadFile(c.Folder.Path(portFile)) // the file is missing at the first start
+		last, _ := c.Folder.ReadFile(portFile) // the file is missing at the first start
 		ports[0] = cmp.Or(string(last), "5001")
 		for next := 5001; next <= 5100; next++ {
 			ports = append(ports, strconv.Itoa(next))
