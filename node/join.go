@@ -8,11 +8,11 @@ import (
 	"net"
 	"net/url"
 	"slices"
-	"strings"
 	"time"
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/machine"
 	"caucus/cluster/reach"
 	"caucus/cluster/session"
 	"caucus/internal/advice"
@@ -62,68 +62,89 @@ func (n *Node) CheckLinks(ctx context.Context, c Config) error {
 		return nil
 	}
 	f := c.finder(n.url)
-	return describeFailures(f, n.cluster.Check(ctx, f, c.Join))
+	return CheckError(f, n.cluster.Check(ctx, f, c.Join))
 }
 
-func describeFailures(f cluster.Finder, failures []cluster.LinkError) (problems error) {
+// keepsTrying is the last sentence of a join error after which the node retries.
+const keepsTrying = " This node keeps trying."
+
+// A joinError says why a node is not in its team, and what the user can do.
+type joinError struct {
+	text    string
+	cause   error // may be nil
+	retries bool  // the node tries again by itself
+}
+
+func (e joinError) Error() string {
+	if e.retries {
+		return e.text + keepsTrying
+	}
+	return e.text
+}
+
+func (e joinError) Unwrap() error { return e.cause }
+
+var errFull = joinError{
+	text:    session.ErrFull.Error() + ". Wait until a member stops, or start a second team.",
+	cause:   session.ErrFull,
+	retries: true,
+}
+
+const (
+	askForLink = `Ask a teammate for a new join link ("caucus invite" prints it).`
+	adminStays = `this node administers its team, and the link leads to another. ` +
+		`To change teams, run "caucus leave" while it runs without the link. Its members then become equal.`
+)
+
+// CheckError says why links have failed a check that is not repeated. It returns nil if there are no failures.
+func CheckError(f cluster.Finder, failures []cluster.LinkError) (problems error) {
 	for _, failure := range failures {
-		problems = errors.Join(problems, advise(f, failure.Link, failure.Err))
+		problem := advise(f, failure.Link, failure.Err)
+		problem.retries = false
+		problems = errors.Join(problems, problem)
 	}
 	return problems
 }
 
-// A joinError wraps an error, and replaces its message with one that tells the user what to do.
-type joinError struct {
-	text string
-	error
-}
-
-func (e joinError) Error() string { return e.text }
-func (e joinError) Unwrap() error { return e.error }
-
-// KeepsTrying is the last sentence of a join error after which the node retries.
-const KeepsTrying = " This node keeps trying."
-
-// WithoutRetry returns a join error without the sentence KeepsTrying, for a caller that gives up.
-func WithoutRetry(err error) error {
-	return joinError{strings.ReplaceAll(err.Error(), KeepsTrying, ""), err}
-}
-
-var errFull = joinError{session.ErrFull.Error() + ". Wait until a member stops, or start a second team." + KeepsTrying, session.ErrFull}
-
-const askForLink = `Ask a teammate for a new join link ("caucus invite" prints it).`
-
-const adminStays = `this node administers its team, and the link leads to another. ` +
-	`To change teams, run "caucus leave" while it runs without the link. Its members then become equal.`
-
-func advise(f cluster.Finder, link identity.Link, err error) error {
+// advise words the error of joining by a link.
+func advise(f cluster.Finder, link identity.Link, err error) joinError {
+	isWrongToken := errors.Is(err, session.ErrToken)
 	switch {
 	case errors.Is(err, cluster.ErrAdminStays):
-		return joinError{adminStays, err}
-	case errors.Is(err, session.ErrToken) && f.TokenFile != nil:
-		return joinError{"the node at " + link.URL + " has another token. " + cluster.RenewTokenFile, err}
-	case errors.Is(err, session.ErrToken) && link.Token == nil:
-		return joinError{fmt.Sprintf("the address %s lacks the team's token. %s", link.URL, askForLink), err}
+		return joinError{text: adminStays, cause: err}
+	case isWrongToken && f.TokenFile != nil:
+		return joinError{text: "the node at " + link.URL + " has another token. " + cluster.RenewTokenFile, cause: err}
+	case isWrongToken && link.Token == nil:
+		return joinError{text: "the address " + link.URL + " lacks the team's token. " + askForLink, cause: err}
 	case errors.Is(err, session.ErrOtherTeam) && hasTokenOf(f, link) && cluster.HasMembers(f.Folder):
-		return fmt.Errorf("a node of another team has the address %s now.%s", link.URL, KeepsTrying) // don't wrap ErrToken: it would abort the start
-	case errors.Is(err, session.ErrToken):
-		return joinError{"this join link is no longer valid. " + askForLink, err}
+		// This has no cause, since ErrToken would abort the start.
+		return joinError{text: "a node of another team has the address " + link.URL + " now.", retries: true}
+	case isWrongToken:
+		return joinError{text: "this join link is no longer valid. " + askForLink, cause: err}
 	case errors.Is(err, session.ErrFull):
 		return errFull
-	case errors.Is(err, session.ErrRefused), errors.Is(err, session.ErrOlder), errors.Is(err, reach.ErrPortal): // no firewall is to blame
-		return fmt.Errorf("%w.%s", err, KeepsTrying)
+	case errors.Is(err, session.ErrRefused), errors.Is(err, session.ErrOlder), errors.Is(err, reach.ErrPortal):
+		return joinError{text: err.Error() + ".", cause: err, retries: true} // no firewall is to blame
 	}
 	if incompatible, ok := errors.AsType[session.VersionError](err); ok {
-		return joinError{incompatible.Error() + ".", err}
+		return joinError{text: incompatible.Error() + ".", cause: err}
 	}
-	if f.Machine.IsLocal(link.URL) {
-		return fmt.Errorf("%w. Is that node running? %w.%s", err, advice.UseUpstream, KeepsTrying)
+	return adviseUnreachable(f.Machine, link, err)
+}
+
+// adviseUnreachable words the error of a link at which no node has responded.
+func adviseUnreachable(m *machine.Machine, link identity.Link, err error) joinError {
+	text := err.Error() + ". Is that node running? "
+	if m.IsLocal(link.URL) {
+		text += advice.UseUpstream.Text + "."
+		return joinError{text: text, cause: errors.Join(err, advice.UseUpstream), retries: true}
 	}
-	firewall := ""
 	if u, _ := url.Parse(link.URL); u != nil && net.ParseIP(u.Hostname()).IsPrivate() {
-		firewall = `In the same Wi-Fi, its firewall must let Caucus in: on Windows, search for "Allow an app through Windows Firewall". `
+		text += `In the same Wi-Fi, its firewall must let Caucus in: ` +
+			`on Windows, search for "Allow an app through Windows Firewall". `
 	}
-	return joinError{err.Error() + ". Is that node running? " + firewall + "From another network, it needs a tunnel (--tunnel srv.us)." + KeepsTrying, err}
+	text += "From another network, it needs a tunnel (--tunnel srv.us)."
+	return joinError{text: text, cause: err, retries: true}
 }
 
 // ownNameNote explains why a node is alone if it was told to join a name that leads to itself. Otherwise it returns "".
@@ -132,19 +153,23 @@ func (n *Node) ownNameNote() string {
 	if name == "" || len(n.cluster.Away()) > 0 {
 		return ""
 	}
-	return " It has joined nobody yet: " + name + " leads only to this node itself." + KeepsTrying
+	return " It has joined nobody yet: " + name + " leads only to this node itself." + keepsTrying
 }
 
 // joinErr returns why no join link has worked yet, or nil.
 func (n *Node) joinErr() error {
 	state := n.cluster.Joining()
 	if state.IsFirstAttempt() && n.IsAlone() {
-		return fmt.Errorf("no node has responded at %s yet.%s", n.links[0].URL, KeepsTrying)
+		return joinError{text: "no node has responded at " + n.links[0].URL + " yet.", retries: true}
 	}
 	if state.IsFirstAttempt() {
 		return errStillJoining
 	}
-	return describeFailures(n.finder, state.Failures)
+	var problems error
+	for _, failure := range state.Failures {
+		problems = errors.Join(problems, advise(n.finder, failure.Link, failure.Err))
+	}
+	return problems
 }
 
 // JoinProblem returns why this node is not in its team, or nil if it is. Besides a failed join, the reason can be that the
@@ -192,8 +217,8 @@ func (n *Node) provenLockout() error {
 		const why = "your team has a new join link, because a member was removed while this node was offline"
 		return n.lockedOut(why, s.Remover, session.ErrNewer)
 	case s.IsBehind:
-		const text = "%s has removed a member, and no teammate with the new join link is online yet.%s"
-		return fmt.Errorf(text, s.Remover, KeepsTrying)
+		text := s.Remover + " has removed a member, and no teammate with the new join link is online yet."
+		return joinError{text: text, retries: true}
 	}
 	return nil
 }
@@ -202,9 +227,9 @@ func (n *Node) provenLockout() error {
 // gives the advice instead.
 func (n *Node) lockedOut(why, name string, err error) error {
 	if len(n.cluster.RemovalStatus().Disputes) > 0 {
-		return joinError{why + ".", err}
+		return joinError{text: why + ".", cause: err}
 	}
-	return joinError{fmt.Sprintf(`%s. Ask %s for it ("caucus invite" prints it there).`, why, name), err}
+	return joinError{text: fmt.Sprintf(`%s. Ask %s for it ("caucus invite" prints it there).`, why, name), cause: err}
 }
 
 // HasNotJoined reports whether this node is outside the team that it should be in. It is false for a member that restarts

@@ -118,7 +118,7 @@ func (h *runner) change(ctx context.Context, c change) error {
 	}
 	if c.To.Join != nil {
 		if err := h.node.CheckLinks(ctx, next.config); err != nil {
-			return node.WithoutRetry(err)
+			return err
 		}
 	}
 	if err := h.replace(ctx, next, sent); err != nil {
