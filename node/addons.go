@@ -59,7 +59,7 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 	evaluator := scoring.Start(s.Team, c.scoringConfig(heldOut, labelled, test))
 	s.OnRound = append(s.OnRound, evaluator.OnRound)
 	s.OnAwait = append(s.OnAwait, evaluator.SkipDebounce)
-	evaluate.Start(s, evaluator, test, uploadReader, c.ReportsGain(c.MinRows))
+	evaluate.Start(s, evaluator, test.Board, uploadReader, c.ReportsGain(c.MinRows))
 
 	n.team.Refresh() // update the team's snapshot (View) with what the add-ons have loaded from disk
 	test.StartMeasuring()
@@ -148,7 +148,7 @@ func (c Config) scoringConfig(heldOut *heldout.Votes, labelled *labels.Store, te
 		},
 	}
 	if test.Test != nil {
-		config.Test = test
+		config.Test = test.Board.Scorekeeper
 	}
 	return config
 }

@@ -29,7 +29,7 @@ var mayWrite = map[string]string{
 	"internal/output/checksums.go":           "state",
 	"node/api/running.go":                    "state",
 	"node/addon/hiddentest/split/handout.go": "state",
-	"node/addon/hiddentest/measure.go":       "state",
+	"node/addon/hiddentest/board/measure.go": "state",
 	"node/addon/hiddentest/split/state.go":   "state",
 	"node/addon/uploads/uploads.go":          "state",
 }

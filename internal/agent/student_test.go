@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/board"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 )
@@ -110,10 +110,10 @@ func TestFullSubmissionHistoryKeepsBest(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		_, ana := lesson(t)
 		ana.markedTry()
-		for depth := range hiddentest.MaxSubmissions {
+		for depth := range board.MaxSubmissions {
 			ana.train(fmt.Sprintf(`{"model": "tree", "params": {"max_depth": "%d"}, "ignore": ["height"]}`, depth+1))
 		}
-		if all := ana.tries(); len(all) != hiddentest.MaxSubmissions || !all[0].IsBest || all[1].Number != 3 {
+		if all := ana.tries(); len(all) != board.MaxSubmissions || !all[0].IsBest || all[1].Number != 3 {
 			t.Errorf("got %+v", all)
 		}
 		ana.Stop()

@@ -16,6 +16,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/board"
 	"caucus/node/addon/hiddentest/split"
 	"caucus/node/api"
 	"caucus/node/model/lent"
@@ -65,12 +66,12 @@ func testHiddenTargetsAndDroppedCellsNeverLeave(t *simulation.T) {
 
 		taken, err := hiddentest.FetchHandOut(t.Context(), t.Local.Machine, ana.link())
 		check(t, err)
-		board, err := bo.team.Cluster.Ask(t.Context(), bo.team.Refresh().Members[1].ID, cluster.Topic{Name: "board"}, []byte(hiddentest.Owner))
+		reply, err := bo.team.Cluster.Ask(t.Context(), bo.team.Refresh().Members[1].ID, cluster.Topic{Name: "board"}, []byte(board.Owner))
 		check(t, err)
-		has(t, string(board), `"tries":1`)
-		lacks(t, string(board), `"figure":0\.0*[1-9]\d\d|"figure":[1-9][\d.]{3}`)
+		has(t, string(reply), `"tries":1`)
+		lacks(t, string(reply), `"figure":0\.0*[1-9]\d\d|"figure":[1-9][\d.]{3}`)
 		has(t, fmt.Sprint(ana.sent("bo")), "rows of your test:60")
-		lacks(t, probe(ana)+bo.askAll()+string(board)+string(taken.CSV), secrets)
+		lacks(t, probe(ana)+bo.askAll()+string(reply)+string(taken.CSV), secrets)
 		if string(taken.CSV) != handedOut {
 			t.Error("a hidden answer has changed what is handed out")
 		}

@@ -1,15 +1,11 @@
 // Package hiddentest runs a Kaggle-style competition: one member, the organiser, hands out a training table to the others,
 // and ranks their models on a hidden test set.
 //
-//	Load ──> State ──────┐                        ┌─> a ConfirmationError for the organiser, if private data would be sent
-//	                     ├──Change──> Outcome ────┼─> State ──WithTest──> State ──Commit──> the disk; then the Gate opens
-//	the file ─> Settings ┘                        ├─> HandOut ──GET /hand-out──> FetchHandOut ──> a member's own table
-//	                                              └─> Test ──its rows──> each member ──votes──> leaderboard, package scoring
-//	a file or folder ──OpenTest───────────────────────^
+//	package split ──┬─> HandOut ──GET /hand-out──> FetchHandOut ──> a member's own table
+//	                └─> TestSet ──> package board ──votes──> the leaderboard, package scoring
 //
-// The saved State has a hash of each cell, and the role (side) of each row: handed out for training, hidden for the test, or
-// withheld from both. When the organiser edits the file, the pure function Change finds the known rows in it (package rowmatch)
-// and keeps their roles. Test rows are drawn only when a competition begins (draw.go).
+// Package split decides which rows stay hidden, and package board keeps the leaderboard. This package connects them to a
+// node, finds the organiser, and moves the table. Nothing leaves before the [Gate] opens.
 //
 // A member needs the table to train its model, before its node can start. So the table is served over plain HTTP,
 // encrypted with the team's token. Every member relays it, because an invitation link can point to any member. Running
@@ -28,11 +24,11 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/node/addon/hiddentest/board"
 	"caucus/node/addon/hiddentest/split"
 	"caucus/node/api"
 	"caucus/node/privacy"
@@ -59,11 +55,11 @@ type Config struct {
 // A Contest runs this node's part in a Kaggle-style competition, as the hidden test's owner (the organiser) or as a participant.
 type Contest struct {
 	Config
-	team        *team.Team
-	dir         string
-	sent        *privacy.Counter
-	scorekeeper *scorekeeper
-	lastBoard   atomic.Pointer[shownBoard]
+	Board *board.Board
+
+	team *team.Team
+	dir  string
+	sent *privacy.Counter
 
 	sealing sync.Mutex
 	sealed  []byte         // cache of Offered in encrypted form
@@ -75,8 +71,7 @@ type Contest struct {
 	firstOrganiser identity.ID // the first member seen to own a hidden test; preferred if several do
 }
 
-// Start registers the handlers for the competition's training table and leaderboard. Call it before the cluster starts. With
-// --here, test rows go only to models on this machine, such as copies of teammates' models.
+// Start registers the handlers for the competition's training table and leaderboard. Call it before the cluster starts.
 func Start(s *server.Server, config Config) (*Contest, error) {
 	t := s.Team
 	c := &Contest{Config: config, team: t, dir: t.Folder.Path(split.Dir), sent: s.Sent}
@@ -95,15 +90,9 @@ func Start(s *server.Server, config Config) (*Contest, error) {
 	if err != nil {
 		return nil, err
 	}
-	if c.Test != nil {
-		c.scorekeeper = newScorekeeper(t, &c.Test.TestSet, c.dir, s.Here)
-		c.scorekeeper.isActive = c.isTestActive
-		t.Cluster.Handle(topicScore, c.scorekeeper.handleScore)
-	}
-	c.loadBoard()
-	routes{s, c}.add()
-	t.Cluster.Handle(topicBoard, c.handleBoard)
-	t.Cluster.Handle(topicNextBoard, c.handleNextBoard)
+	c.Board = board.Start(s, c.boardConfig())
+	c.followSupplierName(s)
+	s.Route("GET /hand-out", server.AlwaysOpen, server.Wrap(c)) // the handler checks the team's token
 	t.Cluster.HandleFetch(topicTable, func(_ identity.ID, _ []byte, w io.Writer) error { return c.send(w) })
 	t.Watch(func(_ context.Context, v *team.View) { c.organiserOf(v) })
 	if c.Takes {
@@ -112,16 +101,44 @@ func Start(s *server.Server, config Config) (*Contest, error) {
 	return c, nil
 }
 
+func (c *Contest) boardConfig() board.Config {
+	config := board.Config{
+		Saved:     c.State.Tests,
+		HandsOut:  c.Offered != nil,
+		HasTaken:  c.Taken != nil,
+		Organiser: c.organiserOf,
+		IsActive:  c.isTestActive,
+	}
+	if c.Test != nil {
+		config.Test = &c.Test.TestSet
+	}
+	return config
+}
+
+// followSupplierName makes the settings show the current name of the member who has supplied this node's table.
+func (c *Contest) followSupplierName(s *server.Server) {
+	atStart := s.Setup.Now
+	if atStart == nil || c.Taken == nil {
+		return
+	}
+	s.Setup.Now = func() api.Setup {
+		setup := atStart()
+		if setup.Taken == c.Taken.KeeperName { // after PATCH /settings, setup may describe a node with another table
+			setup.Taken = c.organiserName(c.Taken.Offer)
+		}
+		return setup
+	}
+}
+
 // StartMeasuring starts scoring the members on this node's hidden test, if any. Call it after heldout.Start and a
 // Team.Refresh, so that this node's model recognises its training rows.
 func (c *Contest) StartMeasuring() {
-	if c.scorekeeper == nil {
+	if c.Test == nil {
 		return
 	}
 	c.team.Go(func(ctx context.Context) {
 		if c.Gate.Wait(ctx.Done()) {
-			c.scorekeeper.open()
-			c.team.Watch(c.scorekeeper.measureDue)
+			c.Board.Scorekeeper.Open()
 		}
 	})
 }

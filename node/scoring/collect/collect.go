@@ -1,8 +1,8 @@
 // Package collect gathers and stores the members' predictions on labelled rows, for packages scoring and
-// hiddentest.
+// board.
 //
 // [VoteSources] chooses between a member and the local copy of its model, [Ask] sends the rows, and [Save] and [Load]
-// persist the predictions. Package hiddentest calls these for one member at a time. The rows of package scoring change
+// persist the predictions. Package board calls these for one member at a time. The rows of package scoring change
 // between runs, so it uses a [Cache], which asks all voters at once and sends only the rows that they have not answered
 // yet.
 package collect

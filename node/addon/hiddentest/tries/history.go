@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"caucus/cluster/identity"
-	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/board"
 	"caucus/node/api"
 )
 
@@ -66,7 +66,7 @@ func (h *history) use(submission api.Try) {
 		h.Tries = slices.Delete(h.Tries, i, i+1)
 	}
 	h.Tries = append(h.Tries, submission)
-	for len(h.Tries) > hiddentest.MaxSubmissions {
+	for len(h.Tries) > board.MaxSubmissions {
 		best, earlier := h.best(), h.Tries[:len(h.Tries)-1]
 		oldest := max(0, slices.IndexFunc(earlier, func(old api.Try) bool { return !slices.Contains(best, old.Number) }))
 		h.Tries = slices.Delete(h.Tries, oldest, oldest+1)

@@ -19,6 +19,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/train"
 	"caucus/node/addon/hiddentest"
+	"caucus/node/addon/hiddentest/board"
 	"caucus/node/addon/hiddentest/split"
 	"caucus/node/api"
 	"caucus/node/server"
@@ -127,7 +128,7 @@ func (s *submissions) owesScore(m *team.Member) bool {
 }
 
 func (s *submissions) fetchScore(ctx context.Context, organiser *team.Member) error {
-	score, err := hiddentest.AskScore(ctx, s.team, organiser.ID)
+	score, err := board.AskScore(ctx, s.team, organiser.ID)
 	if err != nil {
 		return err
 	}

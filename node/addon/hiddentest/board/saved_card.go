@@ -1,4 +1,4 @@
-package hiddentest
+package board
 
 import (
 	"bytes"
@@ -12,7 +12,7 @@ import (
 
 // hasSavedCard reports whether m has the model card that earned its result r, apart from redaction. If the rules
 // for that have changed since, so has the card's hash, although the model is the same.
-func (k *scorekeeper) hasSavedCard(m *team.Member, r result) bool {
+func (k *Scorekeeper) hasSavedCard(m *team.Member, r result) bool {
 	var p predictionSet
 	if !collect.Load(k.team.Folder, k.test.predictionFile(m.ID), &p) || p.Answers != r.Answers {
 		return false

@@ -1,4 +1,4 @@
-package hiddentest
+package board
 
 import (
 	"context"
@@ -29,10 +29,10 @@ func (r boardReply) shown() *shownBoard {
 
 // followForGuest is like follow, but while the leaderboard's owner is offline, it shows the last one of this stream. A new
 // guest gets no copy, since only that member can say what guests may see.
-func (c *Contest) followForGuest(ctx context.Context, show func(*shownBoard)) {
+func (b *Board) followForGuest(ctx context.Context, show func(*shownBoard)) {
 	var last *shownBoard
-	c.follow(ctx, Guests, func(reply boardReply) {
-		if !c.standsIn(last, reply) {
+	b.follow(ctx, Guests, func(reply boardReply) {
+		if !b.standsIn(last, reply) {
 			last = reply.shown()
 		} else if last.LastSeen.IsZero() {
 			last.LastSeen = time.Now()
@@ -42,71 +42,71 @@ func (c *Contest) followForGuest(ctx context.Context, show func(*shownBoard)) {
 }
 
 // followForOwner is like followForGuest, but its last leaderboard outlasts the stream and the node.
-func (c *Contest) followForOwner(ctx context.Context, show func(*shownBoard)) {
+func (b *Board) followForOwner(ctx context.Context, show func(*shownBoard)) {
 	var current *shownBoard // a teammate's
-	defer func() { c.keepBoard(current) }()
-	c.follow(ctx, Members, func(reply boardReply) {
-		if c.standsIn(c.lastBoard.Load(), reply) {
-			c.keepBoard(current)
+	defer func() { b.keepBoard(current) }()
+	b.follow(ctx, Members, func(reply boardReply) {
+		if b.standsIn(b.lastBoard.Load(), reply) {
+			b.keepBoard(current)
 			current = nil
-			show(c.lastBoard.Load())
+			show(b.lastBoard.Load())
 			return
 		}
-		if current = reply.shown(); current == nil || reply.owner == c.team.CurrentView().Self.ID {
+		if current = reply.shown(); current == nil || reply.owner == b.team.CurrentView().Self.ID {
 			current = nil
-			c.forgetBoard()
+			b.forgetBoard()
 		}
-		c.keepBoard(current)
+		b.keepBoard(current)
 		show(reply.shown())
 	})
 }
 
 // standsIn reports whether last takes the place of a reply. The leaderboard of a class does not give way to another member's.
-func (c *Contest) standsIn(last *shownBoard, reply boardReply) bool {
+func (b *Board) standsIn(last *shownBoard, reply boardReply) bool {
 	switch {
-	case last == nil || !c.isTeammate(last.KeeperID):
+	case last == nil || !b.isTeammate(last.KeeperID):
 		return false
 	case reply.owner == last.KeeperID:
 		return reply.hasFailed
 	}
-	m := c.team.CurrentView().Member(last.KeeperID)
+	m := b.team.CurrentView().Member(last.KeeperID)
 	isAway := m == nil || !m.Online || m.CardPending
-	return isAway && (reply.board == nil || last.IsMain && c.Offered == nil)
+	return isAway && (reply.board == nil || last.IsMain && !b.config.HandsOut)
 }
 
 // isTeammate is false for a member that has left, and for all once this node is removed.
-func (c *Contest) isTeammate(id identity.ID) bool {
-	return c.team.Cluster.IsKnownMember(id) && c.team.Cluster.RemovedBy() == ""
+func (b *Board) isTeammate(id identity.ID) bool {
+	return b.team.Cluster.IsKnownMember(id) && b.team.Cluster.RemovedBy() == ""
 }
 
 // keepBoard saves a teammate's leaderboard, if there is one, as current until now.
-func (c *Contest) keepBoard(board *shownBoard) {
-	if board == nil || !c.isTeammate(board.KeeperID) {
+func (b *Board) keepBoard(board *shownBoard) {
+	if board == nil || !b.isTeammate(board.KeeperID) {
 		return
 	}
 	last := *board
 	last.LastSeen = time.Now()
-	c.lastBoard.Store(&last)
+	b.lastBoard.Store(&last)
 	text, _ := json.Marshal(last)                // cannot fail: it came as JSON
-	_ = c.team.Folder.Write(lastBoardFile, text) // it is only a copy
+	_ = b.team.Folder.Write(lastBoardFile, text) // it is only a copy
 }
 
-func (c *Contest) forgetBoard() {
-	if c.lastBoard.Swap(nil) != nil {
-		_ = c.team.Folder.Remove(lastBoardFile) // if that fails, the next start tries again
+func (b *Board) forgetBoard() {
+	if b.lastBoard.Swap(nil) != nil {
+		_ = b.team.Folder.Remove(lastBoardFile) // if that fails, the next start tries again
 	}
 }
 
 // loadBoard reads the last leaderboard, and keeps it while its owner is a teammate.
-func (c *Contest) loadBoard() {
+func (b *Board) loadBoard() {
 	var last shownBoard
-	text, _ := c.team.Folder.ReadFile(lastBoardFile) // most nodes have none
+	text, _ := b.team.Folder.ReadFile(lastBoardFile) // most nodes have none
 	if json.Unmarshal(text, &last) == nil && last.Board != nil {
-		c.lastBoard.Store(&last)
+		b.lastBoard.Store(&last)
 	}
-	c.team.Watch(func(context.Context, *team.View) {
-		if last := c.lastBoard.Load(); last != nil && !c.isTeammate(last.KeeperID) {
-			c.forgetBoard()
+	b.team.Watch(func(context.Context, *team.View) {
+		if last := b.lastBoard.Load(); last != nil && !b.isTeammate(last.KeeperID) {
+			b.forgetBoard()
 		}
 	})
 }

@@ -1,4 +1,4 @@
-package hiddentest
+package board
 
 import (
 	"encoding/json"
@@ -12,6 +12,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml/table"
+	"caucus/node/addon/hiddentest/split"
 	"caucus/node/api"
 	"caucus/node/team"
 )
@@ -89,7 +90,7 @@ func readResults(path string) (results, error) {
 
 // recordResult puts r on the leaderboard. m's previous score stays in three cases: m did not answer; the previous score came
 // from m's node, and r only from the local copy of its model; or m's model is unchanged and outlastsEdit holds.
-func (k *scorekeeper) recordResult(m *team.Member, r result, predicted predictionSet, hasAnswered bool) {
+func (k *Scorekeeper) recordResult(m *team.Member, r result, predicted predictionSet, hasAnswered bool) {
 	k.followToken(false) // first, since it may need m's old result to recognise the team after a change of token
 	old, isKnown := k.results[m.ID]
 	if !isKnown && len(k.results) >= maxResults || !k.team.IsKnownMember(m.ID) {
@@ -126,7 +127,7 @@ func (k *scorekeeper) recordResult(m *team.Member, r result, predicted predictio
 
 // outlastsEdit reports whether an unchanged model keeps its old result after the test's owner has edited the table, as it
 // would if its member were offline. The model was trained before the edit, so its predictions for edited rows would misjudge it.
-func (k *scorekeeper) outlastsEdit(m *team.Member, old, now result) bool {
+func (k *Scorekeeper) outlastsEdit(m *team.Member, old, now result) bool {
 	switch {
 	case old.Reason != "" || old.ByCopy || k.test.lacks(old.Columns) != "" || len(now.Columns) > len(old.Columns):
 		return false // old is no full measurement on the test's columns
@@ -143,7 +144,7 @@ func (k *scorekeeper) outlastsEdit(m *team.Member, old, now result) bool {
 
 // isUnchanged reports whether m is a teammate that still has the model that earned its old result. Two different models of a
 // notebook can have the same card, so an equal card is not enough: the predictions or the member's Version must be equal too.
-func (k *scorekeeper) isUnchanged(m *team.Member, old, now result) bool {
+func (k *Scorekeeper) isUnchanged(m *team.Member, old, now result) bool {
 	switch {
 	case old.Card != now.Card || m.ID == k.team.Folder.Key().ID():
 		return false
@@ -154,7 +155,7 @@ func (k *scorekeeper) isUnchanged(m *team.Member, old, now result) bool {
 }
 
 // isNewTry reports whether the predictions changed because of the member's model, and not because the test changed.
-func (k *scorekeeper) isNewTry(old, now result) bool {
+func (k *Scorekeeper) isNewTry(old, now result) bool {
 	hasOtherQuestions := old.Order != now.Order || old.Version != now.Version || old.Table != now.Table && old.Card != 0
 	isSameModel := old.Card == now.Card || old.Card == 0 && old.IsOutdated // the card's hash may be unknown
 	return old.Tries == 0 || now.Answers != old.Answers && k.test.lacks(old.Columns) == "" && !(hasOtherQuestions && isSameModel)
@@ -165,7 +166,7 @@ func nameOf(m *team.Member) string {
 	return strings.TrimSuffix(m.Name, " ("+m.ID.Short()+")")
 }
 
-func (k *scorekeeper) save() {
+func (k *Scorekeeper) save() {
 	if !k.isOpen {
 		return
 	}
@@ -179,18 +180,18 @@ func (k *scorekeeper) save() {
 	}
 }
 
-// ScoreArchive returns the leaderboards of all hidden tests that this node has run, oldest first, with exact scores and
+// archive returns the leaderboards of all hidden tests that this node has run, oldest first, with exact scores and
 // removed members.
-func (c *Contest) ScoreArchive() []api.Marks {
-	self, all := c.team.CurrentView().Self, []api.Marks{}
-	for i, kept := range c.State.Tests {
-		marks := api.Marks{Number: i + 1, Began: kept.Began, Source: kept.Source, IsCurrent: c.Test != nil && c.Test.Board == kept.Board}
+func (b *Board) archive() []api.Marks {
+	self, all := b.team.CurrentView().Self, []api.Marks{}
+	for i, kept := range b.config.Saved {
+		marks := api.Marks{Number: i + 1, Began: kept.Began, Source: kept.Source, IsCurrent: b.Scorekeeper != nil && b.Scorekeeper.test.Board == kept.Board}
 		if marks.IsCurrent {
-			marks.Board = c.scorekeeper.board(archive)
+			marks.Board = b.Scorekeeper.board(archive)
 			all = append(all, marks)
 			continue
 		}
-		read, err := readResults(filepath.Join(c.dir, kept.Board))
+		read, err := readResults(b.team.Folder.Path(filepath.Join(split.Dir, kept.Board)))
 		marks.Board = &api.Board{Keeper: nameOf(self), Target: kept.Target, Rows: kept.Rows, IsNumber: kept.IsNumber, Note: kept.Note, Entries: []api.Entry{}}
 		if err != nil {
 			marks.Board.Note = fmt.Sprintf("its file %s cannot be read: %v", kept.Board, err)
@@ -204,7 +205,7 @@ func (c *Contest) ScoreArchive() []api.Marks {
 			marks.Board.Entries = append(marks.Board.Entries, r.entry(id, marks.Board.IsNumber, true))
 		}
 		rank(marks.Board, string(self.ID), true)
-		readReferences(c.team.Folder, kept.Board).addTo(marks.Board, true)
+		readReferences(b.team.Folder, kept.Board).addTo(marks.Board, true)
 		all = append(all, marks)
 	}
 	return all
@@ -217,7 +218,7 @@ type teamID struct {
 	Number uint64 `json:"number"`
 }
 
-func (k *scorekeeper) teamNow() teamID {
+func (k *Scorekeeper) teamNow() teamID {
 	token, number := k.team.Folder.Token()
 	return teamID{token.Digest([]byte("board")), number}
 }
@@ -225,7 +226,7 @@ func (k *scorekeeper) teamNow() teamID {
 // followToken moves results to the team's new teamID after a member's removal has changed the token, so that members still
 // see them. Joining another team changes the token too, and then the results must not move. So they move only if this node
 // did the removal (hasRemoved), or still knows a member that was scored under the old token.
-func (k *scorekeeper) followToken(hasRemoved bool) {
+func (k *Scorekeeper) followToken(hasRemoved bool) {
 	now := k.teamNow()
 	if now != k.teams[0] {
 		k.teams = [2]teamID{now, k.teams[0]}

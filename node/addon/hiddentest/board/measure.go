@@ -1,4 +1,4 @@
-package hiddentest
+package board
 
 import (
 	"cmp"
@@ -53,14 +53,14 @@ type reply struct {
 	votes
 }
 
-// A scorekeeper scores each member on the test when it joins or changes its model. Members are asked concurrently.
-type scorekeeper struct {
+// A Scorekeeper scores each member on the test when it joins or changes its model. Members are asked concurrently.
+type Scorekeeper struct {
 	team      *team.Team
 	test      grader
 	file      string // path of the results file, relative to the state directory
 	localOnly bool
 	saved     chan struct{} // tells updateReferences that the results have changed
-	isActive  func() bool   // see Contest.isTestActive
+	isActive  func() bool   // see Config.IsActive
 
 	mu         sync.Mutex
 	isOpen     bool
@@ -71,10 +71,10 @@ type scorekeeper struct {
 	busy       map[identity.ID]bool
 }
 
-func newScorekeeper(t *team.Team, test *split.TestSet, dir string, localOnly bool) *scorekeeper {
-	k := &scorekeeper{team: t, test: grader{test}, file: filepath.Join(split.Dir, test.Board), localOnly: localOnly, replies: map[identity.ID]reply{}, busy: map[identity.ID]bool{}}
+func newScorekeeper(t *team.Team, test *split.TestSet, localOnly bool) *Scorekeeper {
+	k := &Scorekeeper{team: t, test: grader{test}, file: filepath.Join(split.Dir, test.Board), localOnly: localOnly, replies: map[identity.ID]reply{}, busy: map[identity.ID]bool{}}
 	k.saved, k.references = make(chan struct{}, 1), readReferences(t.Folder, test.Board)
-	_ = os.MkdirAll(dir, 0o700) // ignore the error: saving the results will report it
+	_ = os.MkdirAll(t.Folder.Path(split.Dir), 0o700) // ignore the error: saving the results will report it
 	var err error
 	if k.results, err = readResults(t.Folder.Path(k.file)); err != nil {
 		aside := t.Folder.Path(k.file + ".damaged")
@@ -88,18 +88,19 @@ func newScorekeeper(t *team.Team, test *split.TestSet, dir string, localOnly boo
 	return k
 }
 
-// open turns on saving to disk, and writes the results loaded by newScorekeeper. Until then, k.save does nothing.
-func (k *scorekeeper) open() {
+// Open starts scoring the members, and saving their results. Until then, nothing is sent or saved.
+func (k *Scorekeeper) Open() {
 	k.mu.Lock()
-	defer k.mu.Unlock()
 	k.isOpen = true
 	k.followToken(false)
 	k.team.Go(k.updateReferences)
 	k.save()
+	k.mu.Unlock()
+	k.team.Watch(k.measureDue)
 }
 
 // measureDue starts a measurement for each member of v that needs one.
-func (k *scorekeeper) measureDue(_ context.Context, v *team.View) {
+func (k *Scorekeeper) measureDue(_ context.Context, v *team.View) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	// Forget only members that have left the team. A member that restarts shows its old version for a moment, and without its
@@ -124,7 +125,7 @@ func (k *scorekeeper) measureDue(_ context.Context, v *team.View) {
 // answerer chooses who takes the hidden test for m: m's node or, if m came as a file or localOnly is set, the local copy of
 // its model. If nobody can, whyNot says why. The copy is not tried when m's node fails. Unlike labelled rows, the test holds
 // no data of teammates, so their --members-only setting does not limit who is asked.
-func (k *scorekeeper) answerer(v *team.View, m *team.Member) (_ *team.Member, whyNot string) {
+func (k *Scorekeeper) answerer(v *team.View, m *team.Member) (_ *team.Member, whyNot string) {
 	switch {
 	case m.OtherTask != "":
 		return m, otherTask(v.Self, m)
@@ -157,7 +158,7 @@ func otherTask(self, m *team.Member) string {
 func modelOf(m *team.Member) modelID { return modelID{m.Version, m.LentInUse, m.OtherTask} }
 
 // isDue reports whether m can be asked now and its current model has not been measured yet.
-func (k *scorekeeper) isDue(v *team.View, m *team.Member) bool {
+func (k *Scorekeeper) isDue(v *team.View, m *team.Member) bool {
 	if m.CardPending || !m.CanVote() || !m.Online && !k.localOnly && !m.IsMailed() {
 		return false
 	}
@@ -167,7 +168,7 @@ func (k *scorekeeper) isDue(v *team.View, m *team.Member) bool {
 }
 
 // measure scores m on the test and records the result. After a failure, m is due again in retryDelay.
-func (k *scorekeeper) measure(ctx context.Context, v *team.View, m *team.Member) {
+func (k *Scorekeeper) measure(ctx context.Context, v *team.View, m *team.Member) {
 	by, whyNot := k.answerer(v, m)
 	now, r := reply{modelID: modelOf(by)}, result{Reason: whyNot}
 	var predicted predictionSet
@@ -177,7 +178,7 @@ func (k *scorekeeper) measure(ctx context.Context, v *team.View, m *team.Member)
 	}
 	same := k.team.Refresh().Member(m.ID)
 	hasChanged := same == nil || same.Version != m.Version
-	counts := sharesToken(k.team.Cluster, m.ID) && k.isActive()
+	counts := k.team.Cluster.IsTeammate(m.ID, k.team.Cluster.TeamTag()) && k.isActive()
 	if err != nil || hasChanged || !counts {
 		now.Predictions, r = nil, result{Reason: "it has not responded yet"}
 		time.AfterFunc(retryDelay, func() { k.forgetFailure(m.ID) })
@@ -204,7 +205,7 @@ func (k *scorekeeper) measure(ctx context.Context, v *team.View, m *team.Member)
 }
 
 // forgetFailure makes a member due again, unless it has answered meanwhile.
-func (k *scorekeeper) forgetFailure(id identity.ID) {
+func (k *Scorekeeper) forgetFailure(id identity.ID) {
 	k.mu.Lock()
 	if k.replies[id].Predictions == nil {
 		delete(k.replies, id)
@@ -214,7 +215,7 @@ func (k *scorekeeper) forgetFailure(id identity.ID) {
 }
 
 // ask sends the test's rows to m and scores its predictions.
-func (k *scorekeeper) ask(ctx context.Context, v *team.View, m *team.Member) (predictions []ml.Prediction, predicted predictionSet, r result, err error) {
+func (k *Scorekeeper) ask(ctx context.Context, v *team.View, m *team.Member) (predictions []ml.Prediction, predicted predictionSet, r result, err error) {
 	given := k.test.Inputs.For(m.Card.Card, m.Names)
 	limits := collect.Limits{Timeout: 30 * time.Second, BatchCells: 50_000}
 	if predictions, err = collect.Ask(team.WithContentKind(ctx, api.SentTestRows), v, m, given, limits); err != nil {
@@ -243,7 +244,7 @@ func (k *scorekeeper) ask(ctx context.Context, v *team.View, m *team.Member) (pr
 }
 
 // keyOf hashes the test's inputs, in order, and m's card. Saved votes with the same key can be used without reordering.
-func (k *scorekeeper) keyOf(m *team.Member) uint64 { return hashCard(k.test.Order, m) }
+func (k *Scorekeeper) keyOf(m *team.Member) uint64 { return hashCard(k.test.Order, m) }
 
 func hashCard(start uint64, m *team.Member) uint64 {
 	card, _ := json.Marshal(m.Card.Card) // cannot fail: cards are sent as JSON
@@ -252,14 +253,14 @@ func hashCard(start uint64, m *team.Member) uint64 {
 
 func votesFile(id identity.ID) string { return filepath.Join(split.Dir, "votes-"+string(id)+".gob") }
 
-func (k *scorekeeper) saveVotes(file string, votes any) {
+func (k *Scorekeeper) saveVotes(file string, votes any) {
 	if err := collect.Save(k.team.Folder, file, votes); err != nil {
 		k.team.Log.Warn("saving predictions on the hidden test failed", "error", err)
 	}
 }
 
 // votesOf returns the votes of m's current model, from memory or from disk. They are empty if it has not answered.
-func (k *scorekeeper) votesOf(v *team.View, m *team.Member) (saved votes) {
+func (k *Scorekeeper) votesOf(v *team.View, m *team.Member) (saved votes) {
 	k.mu.Lock()
 	r, wasAsked := k.replies[m.ID]
 	isStale := m.CardPending || !m.CanVote() || k.isDue(v, m)
@@ -285,13 +286,8 @@ func (k *scorekeeper) votesOf(v *team.View, m *team.Member) (saved votes) {
 }
 
 // Evidence returns the hidden test as data for fitting the voting weights: its rows, their true labels, and the votes by
-// row and voter. units gives related rows (such as one person's) the same number, or is nil if all are independent. All
-// results are empty if this node owns no test.
-func (c *Contest) Evidence(v *team.View) (asked input.Rows, answers []string, all [][]vote.Ballot, units []int32) {
-	k := c.scorekeeper
-	if k == nil {
-		return asked, nil, nil, nil
-	}
+// row and voter. units gives related rows (such as one person's) the same number, or is nil if all are independent.
+func (k *Scorekeeper) Evidence(v *team.View) (asked input.Rows, answers []string, all [][]vote.Ballot, units []int32) {
 	all = collect.NoVotes(v, len(k.test.Answers))
 	for j, m := range v.Voters {
 		its := k.votesOf(v, m)
@@ -309,15 +305,12 @@ func (c *Contest) Evidence(v *team.View) (asked input.Rows, answers []string, al
 	return k.test.Inputs, k.test.Answers, all, k.test.Units
 }
 
-// SetFolds assigns the rows of Evidence to folds. This node must own a test.
-func (c *Contest) SetFolds(rows []validation.Row) { c.scorekeeper.test.SetFolds(rows) }
+// SetFolds assigns the rows of Evidence to folds.
+func (k *Scorekeeper) SetFolds(rows []validation.Row) { k.test.SetFolds(rows) }
 
-// IsReady reports whether every member of v has been asked about this node's test. It is true if there is no test.
-func (c *Contest) IsReady(v *team.View) bool {
-	if c.scorekeeper == nil {
-		return true
-	}
-	c.scorekeeper.mu.Lock()
-	defer c.scorekeeper.mu.Unlock()
-	return !slices.ContainsFunc(v.Members, func(m *team.Member) bool { return m.CardPending || c.scorekeeper.isDue(v, m) })
+// hasAskedAll reports whether every member of v has been asked about the test.
+func (k *Scorekeeper) hasAskedAll(v *team.View) bool {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return !slices.ContainsFunc(v.Members, func(m *team.Member) bool { return m.CardPending || k.isDue(v, m) })
 }

@@ -1,4 +1,4 @@
-package hiddentest
+package board
 
 import (
 	"cmp"
@@ -130,7 +130,7 @@ func (t grader) predictionFile(id identity.ID) string {
 
 // rescore updates r for the test as it is now. If the saved predictions are missing or no longer fit, r keeps its score
 // and is flagged as outdated.
-func (k *scorekeeper) rescore(id identity.ID, r result) result {
+func (k *Scorekeeper) rescore(id identity.ID, r result) result {
 	t := k.test
 	r.Version = cmp.Or(r.Version, t.LastVersion, t.Version)
 	r.IsOutdated = r.Version != t.Version && r.Reason == ""

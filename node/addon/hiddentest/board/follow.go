@@ -1,4 +1,4 @@
-package hiddentest
+package board
 
 import (
 	"bytes"
@@ -26,10 +26,10 @@ const (
 	maxBoardBytes = 4 << 20
 )
 
-// Leaderboard returns the leaderboard that this node shows: see boardOwner. It returns nil if none is available, or if
+// current returns the leaderboard that this node shows: see boardOwner. It returns nil if none is available, or if
 // the audience may not see it.
-func (c *Contest) Leaderboard(ctx context.Context, to Audience) *api.Board {
-	return c.askBoard(ctx, to).board
+func (b *Board) current(ctx context.Context, to Audience) *api.Board {
+	return b.askBoard(ctx, to).board
 }
 
 // A boardReply is what the leaderboard's owner has said.
@@ -39,16 +39,16 @@ type boardReply struct {
 	hasFailed bool // it has said nothing
 }
 
-func (c *Contest) askBoard(ctx context.Context, to Audience) (reply boardReply) {
-	v := c.team.CurrentView()
-	switch reply.owner = c.boardOwner(v); {
-	case reply.owner == v.Self.ID, reply.owner == "" && to == Owner && c.scorekeeper != nil:
-		reply.board = c.markOwn(c.scorekeeper.board(to), to)
+func (b *Board) askBoard(ctx context.Context, to Audience) (reply boardReply) {
+	v := b.team.CurrentView()
+	switch reply.owner = b.boardOwner(v); {
+	case reply.owner == v.Self.ID, reply.owner == "" && to == Owner && b.Scorekeeper != nil:
+		reply.board = b.markOwn(b.Scorekeeper.board(to), to)
 	case reply.owner != "":
-		ctx, cancel := c.team.Cluster.WithTimeout(ctx, reply.owner, 10*time.Second)
+		ctx, cancel := b.team.Cluster.WithTimeout(ctx, reply.owner, 10*time.Second)
 		defer cancel()
-		text, err := c.team.Cluster.Ask(ctx, reply.owner, topicBoard, []byte(to))
-		reply.board = c.markOwn(parseBoard(text), to)
+		text, err := b.team.Cluster.Ask(ctx, reply.owner, topicBoard, []byte(to))
+		reply.board = b.markOwn(parseBoard(text), to)
 		reply.hasFailed = err != nil
 	}
 	return reply
@@ -56,11 +56,11 @@ func (c *Contest) askBoard(ctx context.Context, to Audience) (reply boardReply) 
 
 // boardOwner returns whose leaderboard this node shows, or "" if that member is offline or there is none. A node with a hidden
 // test shows its own leaderboard, unless it is a student: its model was trained on a table that a teammate hands out.
-func (c *Contest) boardOwner(v *team.View) identity.ID {
-	m := c.organiserOf(v)
-	isStudent := c.Taken != nil || m != nil && m.HandsOut != "" && m.Match >= team.SameOrder
+func (b *Board) boardOwner(v *team.View) identity.ID {
+	m := b.config.Organiser(v)
+	isStudent := b.config.HasTaken || m != nil && m.HandsOut != "" && m.Match >= team.SameOrder
 	switch {
-	case c.scorekeeper != nil && (c.Offered != nil || !isStudent):
+	case b.Scorekeeper != nil && (b.config.HandsOut || !isStudent):
 		return v.Self.ID
 	case m != nil:
 		return m.ID
@@ -75,8 +75,8 @@ func parseBoard(text []byte) (board *api.Board) {
 	return board
 }
 
-func (c *Contest) markOwn(board *api.Board, to Audience) *api.Board {
-	self := string(c.team.CurrentView().Self.ID)
+func (b *Board) markOwn(board *api.Board, to Audience) *api.Board {
+	self := string(b.team.CurrentView().Self.ID)
 	for i := 0; board != nil && i < len(board.Entries); i++ {
 		board.Entries[i].Own = board.Entries[i].Node == self && to != Guests
 	}
@@ -84,16 +84,16 @@ func (c *Contest) markOwn(board *api.Board, to Audience) *api.Board {
 }
 
 // follow calls show with the leaderboard, now and after each change, until ctx ends. It may repeat a leaderboard.
-func (c *Contest) follow(ctx context.Context, to Audience, show func(boardReply)) {
+func (b *Board) follow(ctx context.Context, to Audience, show func(boardReply)) {
 	for ctx.Err() == nil {
-		v := c.team.CurrentView()
-		if owner := c.boardOwner(v); owner != "" && owner != v.Self.ID {
-			c.followMember(ctx, owner, to, show)
+		v := b.team.CurrentView()
+		if owner := b.boardOwner(v); owner != "" && owner != v.Self.ID {
+			b.followMember(ctx, owner, to, show)
 		}
 		if ctx.Err() != nil { // a request would still be counted
 			return
 		}
-		if reply := c.askBoard(ctx, to); ctx.Err() == nil {
+		if reply := b.askBoard(ctx, to); ctx.Err() == nil {
 			show(reply)
 			sleep(ctx, checkInterval)
 		}
@@ -101,16 +101,16 @@ func (c *Contest) follow(ctx context.Context, to Audience, show func(boardReply)
 }
 
 // followMember shows each new leaderboard of owner, until a request fails or boardOwner changes.
-func (c *Contest) followMember(ctx context.Context, owner identity.ID, to Audience, show func(boardReply)) {
+func (b *Board) followMember(ctx context.Context, owner identity.ID, to Audience, show func(boardReply)) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go func() {
-		c.team.Await(ctx, func(v *team.View) bool { return c.boardOwner(v) != owner })
+		b.team.Await(ctx, func(v *team.View) bool { return b.boardOwner(v) != owner })
 		cancel()
 	}()
 	var text []byte
 	for {
-		reply, err := c.team.Cluster.Ask(ctx, owner, topicNextBoard, []byte(string(to)+" "+split.Digest(text)))
+		reply, err := b.team.Cluster.Ask(ctx, owner, topicNextBoard, []byte(string(to)+" "+split.Digest(text)))
 		if err != nil {
 			return
 		}
@@ -121,15 +121,15 @@ func (c *Contest) followMember(ctx context.Context, owner identity.ID, to Audien
 		if text, err = io.ReadAll(io.LimitReader(z, maxBoardBytes)); err != nil {
 			return
 		}
-		show(boardReply{owner: owner, board: c.markOwn(parseBoard(text), to)})
+		show(boardReply{owner: owner, board: b.markOwn(parseBoard(text), to)})
 	}
 }
 
-func (c *Contest) handleNextBoard(ctx context.Context, from identity.ID, question []byte) ([]byte, error) {
+func (b *Board) handleNextBoard(ctx context.Context, from identity.ID, question []byte) ([]byte, error) {
 	to, known, _ := strings.Cut(string(question), " ")
 	var dictionary []byte // stays empty if the caller has missed a change
 	for ; ctx.Err() == nil; sleep(ctx, checkInterval) {
-		text, err := c.handleBoard(ctx, from, []byte(to))
+		text, err := b.handleBoard(ctx, from, []byte(to))
 		if err != nil {
 			return nil, err
 		}

@@ -1,4 +1,4 @@
-package hiddentest
+package board
 
 import (
 	"cmp"
@@ -32,28 +32,19 @@ const (
 	archive Audience = "archive" // like Owner, but the leaderboard includes removed members
 )
 
-// HasLeaderboard reports whether there is a leaderboard, that is, whether this node or a teammate owns a hidden test.
-func (c *Contest) HasLeaderboard() bool {
-	return c.scorekeeper != nil || c.organiserOf(c.team.CurrentView()) != nil
-}
-
-func (c *Contest) handleBoard(_ context.Context, _ identity.ID, to []byte) ([]byte, error) {
+func (b *Board) handleBoard(_ context.Context, _ identity.ID, to []byte) ([]byte, error) {
 	switch {
-	case c.scorekeeper == nil:
+	case b.Scorekeeper == nil:
 		return []byte("null"), nil
 	case Audience(to) == Guests:
-		return json.Marshal(c.scorekeeper.board(Guests))
+		return json.Marshal(b.Scorekeeper.board(Guests))
 	}
-	return json.Marshal(c.scorekeeper.board(Members))
+	return json.Marshal(b.Scorekeeper.board(Members))
 }
 
-// Forget removes a member from this node's leaderboard, and reports whether it was listed. The archive (ScoreArchive)
+// forget removes a member from this node's leaderboard, and reports whether it was listed. The archive (Board.archive)
 // keeps it.
-func (c *Contest) Forget(idOrName string) bool {
-	k := c.scorekeeper
-	if k == nil {
-		return false
-	}
+func (k *Scorekeeper) forget(idOrName string) bool {
 	entries := k.board(Owner).Entries
 	i := slices.IndexFunc(entries, func(e api.Entry) bool { return e.Node == idOrName || e.Name == idOrName && e.Away })
 	k.mu.Lock()
@@ -71,7 +62,7 @@ func (c *Contest) Forget(idOrName string) bool {
 	return true
 }
 
-func (k *scorekeeper) board(to Audience) *api.Board {
+func (k *Scorekeeper) board(to Audience) *api.Board {
 	v := k.team.CurrentView()
 	if to == Guests && (v.Self.MembersOnly || k.localOnly) {
 		return nil

@@ -1,4 +1,4 @@
-package hiddentest
+package board
 
 import (
 	"cmp"
@@ -33,7 +33,7 @@ func AskScore(ctx context.Context, t *team.Team, organiser identity.ID) (score *
 	return score, nil
 }
 
-func (k *scorekeeper) handleScore(ctx context.Context, from identity.ID, version []byte) ([]byte, error) {
+func (k *Scorekeeper) handleScore(ctx context.Context, from identity.ID, version []byte) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	var score *api.Mark
@@ -45,7 +45,7 @@ func (k *scorekeeper) handleScore(ctx context.Context, from identity.ID, version
 }
 
 // scoreOf returns the result of one version of a member's model, or nil if that is not the version measured last.
-func (k *scorekeeper) scoreOf(id identity.ID, version string) *api.Mark {
+func (k *Scorekeeper) scoreOf(id identity.ID, version string) *api.Mark {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	last, wasAsked := k.replies[id]

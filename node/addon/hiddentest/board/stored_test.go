@@ -1,4 +1,4 @@
-package hiddentest
+package board
 
 import (
 	"fmt"
@@ -16,7 +16,7 @@ import (
 
 // Gob matches fields by name, and silently leaves a renamed one empty. So the next tests check the fields that are set
 // in the files of release 0.10.0.
-const storedNodes = "../../../tests/testdata/0.10.0/state/nodes"
+const storedNodes = "../../../../tests/testdata/0.10.0/state/nodes"
 
 // A storedField has the value that was read, and how it should print.
 type storedField struct {

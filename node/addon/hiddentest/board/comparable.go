@@ -1,4 +1,4 @@
-package hiddentest
+package board
 
 import (
 	"encoding/json"

@@ -1,4 +1,4 @@
-package hiddentest
+package board
 
 import (
 	"context"
@@ -93,7 +93,7 @@ func countUpdates(old, now result) int {
 
 // contributors returns the results that count for the ensemble score: the ranked members of the current team, unless they are
 // suspected of leakage, or their predictions no longer fit the test's classes and rows. The caller holds k.mu.
-func (k *scorekeeper) contributors() (counted results, key ensembleKey) {
+func (k *Scorekeeper) contributors() (counted results, key ensembleKey) {
 	counted = maps.Clone(k.results)
 	maps.DeleteFunc(counted, func(_ identity.ID, r result) bool {
 		return r.whyUnranked() != "" || r.IsTooGood || r.IsOutdated || r.IsEarlier || r.Team != k.teams[0]
@@ -112,7 +112,7 @@ func (k *scorekeeper) contributors() (counted results, key ensembleKey) {
 // updateReferences recomputes the references whenever the results have changed, until ctx ends. It runs in the background,
 // so the members' own scores don't wait for it, and all changes during one run are handled by the next. An ensemble score that
 // was computed before is reused without using up an update (see countUpdates), since it reveals nothing new.
-func (k *scorekeeper) updateReferences(ctx context.Context) {
+func (k *Scorekeeper) updateReferences(ctx context.Context) {
 	measured := map[uint64]references{} // by ensembleKey.models
 	var spent uint64                    // ensembleKey.paid of the last measurement
 	for {
@@ -149,7 +149,7 @@ func (k *scorekeeper) updateReferences(ctx context.Context) {
 	}
 }
 
-func (k *scorekeeper) measureReferences(v *team.View, counted results) (r references) {
+func (k *Scorekeeper) measureReferences(v *team.View, counted results) (r references) {
 	predictionSets := map[identity.ID]predictionSet{}
 	for _, id := range slices.Sorted(maps.Keys(counted))[:min(len(counted), session.MaxSessions)] { // bounds the memory
 		var p predictionSet
@@ -175,13 +175,13 @@ func (k *scorekeeper) measureReferences(v *team.View, counted results) (r refere
 	return r
 }
 
-// IsLeaderboardReady is like IsReady, but also requires the ensemble score to be up to date.
-func (c *Contest) IsLeaderboardReady(v *team.View) bool {
-	if isReady := c.IsReady(v); !isReady || c.scorekeeper == nil {
-		return isReady
+// isUpToDate reports whether every member of v has been asked, and the references fit their results.
+func (k *Scorekeeper) isUpToDate(v *team.View) bool {
+	if !k.hasAskedAll(v) {
+		return false
 	}
-	c.scorekeeper.mu.Lock()
-	defer c.scorekeeper.mu.Unlock()
-	_, key := c.scorekeeper.contributors()
-	return key == c.scorekeeper.references.key || !c.isTestActive()
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	_, key := k.contributors()
+	return key == k.references.key || !k.isActive()
 }
