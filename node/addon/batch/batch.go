@@ -40,7 +40,7 @@ type File struct {
 // A Screen holds the callbacks that show messages and progress to the user.
 type Screen struct {
 	Say      func(format string, args ...any)
-	Show     func(...note.Note)
+	Show     note.Sink
 	Progress func(what string) func(part float64)
 	Escaped  func(*os.File) io.Writer // returns a writer that escapes control characters, unless the file is a regular one
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"caucus/internal/output"
+	"caucus/node/note"
 )
 
 // A format is a file format of the output. All are written as CSV first.
@@ -30,7 +31,7 @@ func (f File) chooseFormat() format {
 	case extension == ".parquet":
 		return parquetFormat
 	case slices.Contains([]string{".xls", ".ods", ".json", ".gz", ".zip"}, extension):
-		f.Say("Note: %s will be a CSV file, despite its name. The other formats are .xlsx and .parquet", f.Save)
+		f.Show(note.Notice("%s will be a CSV file, despite its name. The other formats are .xlsx and .parquet", f.Save))
 	}
 	return csvFormat
 }

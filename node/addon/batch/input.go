@@ -177,6 +177,6 @@ func (f File) noteSpoiledFolder(partsBefore []string) {
 	saved, _ := filepath.Abs(f.Save)
 	isInside := f.Save != "" && strings.HasPrefix(saved, folder+string(filepath.Separator))
 	if isInside && !slices.Equal(partsBefore, f.parts()) {
-		f.Say("Note: the output is inside %s, so that folder no longer reads as the same table. Move the output out of it.", f.Data)
+		f.Show(note.Notice("the output is inside %s, so that folder no longer reads as the same table. Move the output out of it.", f.Data))
 	}
 }

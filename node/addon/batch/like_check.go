@@ -15,6 +15,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/ml/tablefile"
+	"caucus/node/note"
 )
 
 // outputStats records enough about the written rows to compare them with the sample submission at the end.
@@ -82,7 +83,7 @@ func (s *sample) idColumns(l layout) []int {
 func (s *sample) check() {
 	s.compareRows()
 	if n := s.written.unanswered; n > 0 {
-		s.Say("Note: %s got no prediction. A competition may reject empty cells, so fill them in.", ml.CountRows(n))
+		s.Show(note.Notice("%s got no prediction. A competition may reject empty cells, so fill them in.", ml.CountRows(n)))
 	}
 	column := slices.Index(s.plan.source, s.plan.prediction)
 	switch {
@@ -90,7 +91,7 @@ func (s *sample) check() {
 	case len(s.labels) > 0:
 		s.compareLabels(column)
 	case !s.hasAnswers(column):
-		s.Say("Note: the predictions are numbers, but %s has %.60q in %s.", s.file, s.values[column][0], s.names[column])
+		s.Show(note.Notice("the predictions are numbers, but %s has %.60q in %s.", s.file, s.values[column][0], s.names[column]))
 	default:
 		s.compareMagnitude(column)
 		s.compareWhole(column)
@@ -114,17 +115,17 @@ func (s *sample) compareRows() {
 	}
 	hasOtherCount := c.rows != s.written.rows && (c.rows > fewRows || c.rows > s.written.rows)
 	if hasOtherCount {
-		s.Say("Note: %s has %s, but your file has %s.", s.file, ml.CountRows(c.rows), thousands(s.written.rows))
+		s.Show(note.Notice("%s has %s, but your file has %s.", s.file, ml.CountRows(c.rows), thousands(s.written.rows)))
 	}
 	switch {
 	case c.missing > 0 && c.missing == c.rows:
-		const text = "Note: the predictions have none of the ids of %s. Its first is %.80q, and yours is %.80q. " +
+		const text = "the predictions have none of the ids of %s. Its first is %.80q, and yours is %.80q. " +
 			"Format your ids as the sample does, or check that it is the right file."
-		s.Say(text, s.file, c.firstMissing, s.written.firstID)
+		s.Show(note.Notice(text, s.file, c.firstMissing, s.written.firstID))
 	case c.missing > 0:
-		s.Say("Note: the predictions lack %s of the ids of %s, such as %.80q.", thousands(c.missing), s.file, c.firstMissing)
+		s.Show(note.Notice("the predictions lack %s of the ids of %s, such as %.80q.", thousands(c.missing), s.file, c.firstMissing))
 	case c.isMoved && c.rows == s.written.rows:
-		s.Say("Note: the predictions have the ids of %s, but in the order of your file. Some competitions require the sample's order.", s.file)
+		s.Show(note.Notice("the predictions have the ids of %s, but in the order of your file. Some competitions require the sample's order.", s.file))
 	}
 }
 
@@ -172,7 +173,7 @@ func (s *sample) compareLabels(column int) {
 	}
 	for _, value := range s.values[column] {
 		if !table.IsMissing(value) && ml.MatchLabel(spelt, value) < 0 {
-			s.Say("Note: %s has %.60q in %s, but the classes are only %s.", s.file, value, s.names[column], phrase.Commas(spelt, 12))
+			s.Show(note.Notice("%s has %.60q in %s, but the classes are only %s.", s.file, value, s.names[column], phrase.Commas(spelt, 12)))
 			return
 		}
 	}
@@ -189,7 +190,7 @@ func (s *sample) compareWhole(column int) {
 	}
 	learntWhole := card != nil && card.Min < card.Max && !slices.ContainsFunc([]float64{card.Min, card.Typical, card.Max}, hasFraction)
 	if learntWhole || len(values) > 1 {
-		s.Say("Note: %s has integers in %s, but the predictions are fractional. Round them if the competition requires integers.", s.file, s.names[column])
+		s.Show(note.Notice("%s has integers in %s, but the predictions are fractional. Round them if the competition requires integers.", s.file, s.names[column]))
 	}
 }
 
@@ -208,7 +209,7 @@ func (s *sample) compareMagnitude(column int) {
 	want, got := floats.Norm(wanted, 1)/float64(len(wanted)), floats.Norm(s.written.numbers, 1)/float64(len(s.written.numbers))
 	inRange := slices.Min(s.written.numbers) <= want && want <= slices.Max(s.written.numbers) // want is tiny if the target is centred on 0
 	if max(want, got) >= 100*min(want, got) && !inRange {
-		const text = "Note: the predictions are around %s, but %s has values around %s. Was the target log-transformed, or in another unit?"
-		s.Say(text, ml.Thousands(ml.Round(got, got)), s.file, ml.Thousands(ml.Round(want, want)))
+		const text = "the predictions are around %s, but %s has values around %s. Was the target log-transformed, or in another unit?"
+		s.Show(note.Notice(text, ml.Thousands(ml.Round(got, got)), s.file, ml.Thousands(ml.Round(want, want))))
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/tablefile"
+	"caucus/node/note"
 )
 
 // answerLike writes the answers for a file as a sample wants them, and returns them behind all that is said.
@@ -25,6 +26,7 @@ func answerLike(t *testing.T, sampleText, fileText string, labels []string) stri
 	}
 	var out strings.Builder
 	s.Say = func(format string, args ...any) { fmt.Fprintf(&out, format+"\n", args...) }
+	s.Show = func(notes ...note.Note) { s.Say("Note: %s", notes[0]) }
 	s.card = ml.Card{Target: "y", Columns: []ml.Column{{Name: "x"}}}
 	s.input, _ = readExcerpt(strings.NewReader(lines.Replace(fileText)), tablefile.Layout{})
 	answer := []string{"52.5"}

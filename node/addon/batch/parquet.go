@@ -16,6 +16,7 @@ import (
 	"caucus/ml/table"
 	"caucus/ml/tablefile"
 	"caucus/ml/tablefile/parquetfile"
+	"caucus/node/note"
 )
 
 // A Parquet file is unreadable until it is complete. So, as for a workbook, the predictions are appended to a CSV file
@@ -222,7 +223,7 @@ func (j *job) resumeFinished() error {
 		if err == io.EOF && savedErr == io.EOF {
 			j.Say("%s is complete: the last run predicted %s.", j.Save, ml.CountRows(rows))
 			if j.Check {
-				j.Say("Note: --check writes nothing now. If you lack the rows to check, delete %s and start again.", j.Save)
+				j.Show(note.Notice("--check writes nothing now. If you lack the rows to check, delete %s and start again.", j.Save))
 			}
 			return nil
 		}

@@ -14,6 +14,7 @@ import (
 	"caucus/ml/table"
 	"caucus/ml/tablefile"
 	"caucus/node/api"
+	"caucus/node/note"
 )
 
 const utf8BOM = "\ufeff"
@@ -56,7 +57,7 @@ func (j *job) prepareOutput() error {
 		j.removeJournal() // this run keeps no journal, so one from an earlier run would miss this run's uncertain rows
 	}
 	if j.Check && j.journal == nil && at.end > 0 {
-		j.Say("Note: the last run did not record its rows to check, so they are chosen by their votes. To get all, delete %s and start again.", path)
+		j.Show(note.Notice("the last run did not record its rows to check, so they are chosen by their votes. To get all, delete %s and start again.", path))
 	}
 	j.resumeAt = at
 	if j.summary.resumed+j.summary.rows > 0 {

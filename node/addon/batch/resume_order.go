@@ -9,6 +9,7 @@ import (
 	"caucus/cluster/state"
 	"caucus/internal/output"
 	"caucus/ml/tablefile"
+	"caucus/node/note"
 )
 
 // errRestart asks for a new run, after the existing output was emptied.
@@ -46,6 +47,6 @@ func (j *job) restartOutput() error {
 	if err := j.outputAt(path, output.Resumed).MoveContent(j.outputAt(backup, output.Predictions)); err != nil {
 		return fmt.Errorf("%s. Keeping a copy before recomputing it: %w", why, err)
 	}
-	j.Say("Note: %s. All rows are predicted again, and the earlier ones are kept in %s.", why, backup)
+	j.Show(note.Notice("%s. All rows are predicted again, and the earlier ones are kept in %s.", why, backup))
 	return errRestart
 }

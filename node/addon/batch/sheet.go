@@ -13,6 +13,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/table"
+	"caucus/node/note"
 )
 
 // A sheet converts CSV output cells to typed workbook cells.
@@ -65,7 +66,7 @@ func (s *sheet) scan(line int, cells []string) error {
 			return fmt.Errorf("a cell in line %d %w, which allows %s characters", line, errNoFit, thousands(excelize.TotalCellChars))
 		}
 		if !s.warned && strings.ContainsFunc(cell, isControl) {
-			s.Say("Note: line %d has a control character, which a workbook cannot store. Save as CSV to keep it.", line)
+			s.Show(note.Notice("line %d has a control character, which a workbook cannot store. Save as CSV to keep it.", line))
 			s.warned = true
 		}
 		if _, _, ok := s.columns[i].number(cell); !ok && line > 1 && !table.IsMissingNumber(cell) {

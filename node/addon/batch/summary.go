@@ -111,7 +111,7 @@ func (s *summary) show() {
 		s.Say("The last run predicted %s.", ml.CountRows(s.resumed))
 	}
 	if s.asked == 0 && s.rows+s.resumed > 0 {
-		s.Say("Note: the output was already complete, so nothing was predicted. To use the current models, delete it.")
+		s.Show(note.Notice("the output was already complete, so nothing was predicted. To use the current models, delete it."))
 	}
 	if s.rows == 0 || s.asked == 0 && s.guessed > 0 { // the run that predicted them has reported their true confidence
 		return

@@ -6,12 +6,14 @@ import (
 	"testing"
 
 	"caucus/node/api"
+	"caucus/node/note"
 )
 
 func TestTheSummaryCountsRowsWithoutAPrediction(t *testing.T) {
 	var said strings.Builder
 	s := summary{File: &File{}}
 	s.Say = func(format string, args ...any) { fmt.Fprintf(&said, format, args...) }
+	s.Show = func(...note.Note) {}
 	s.add([]string{"yes", "1"}, nil)
 	s.add([]string{"", ""}, &api.Doubt{})
 	s.show()
