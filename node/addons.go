@@ -178,3 +178,15 @@ var noAddOns = addOnStatus{
 	newTableNote:   func() string { return "" },
 	teamHasHandOut: func() bool { return false },
 }
+
+// WithheldLabels returns how many labelled rows await the user's consent to be sent.
+func (n *Node) WithheldLabels() int { return n.addOns.labels().Withheld }
+
+// HandsOut reports whether this node gives a training table to its teammates (--hand-out).
+func (n *Node) HandsOut() bool { return n.addOns.handsOut }
+
+// CanTakeTable reports whether a teammate offers a training table for this node to download.
+func (n *Node) CanTakeTable() bool { return !n.HandsOut() && n.addOns.teamHasHandOut() }
+
+// FetchTable downloads the handed-out table for the next start. Call it only if CanTakeTable is true.
+func (n *Node) FetchTable(ctx context.Context) error { return n.addOns.fetchTable(ctx) }

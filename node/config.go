@@ -11,6 +11,7 @@ import (
 	"log/slog"
 	"time"
 
+	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/cluster/machine"
 	"caucus/cluster/state"
@@ -172,4 +173,20 @@ func (c Config) classShares() map[string]float64 {
 		shares[class] /= float64(len(c.Table.Y))
 	}
 	return shares
+}
+
+// CheckFounder returns an error if c.Admin is set, but the node is not founding a team. c.Folder must be open.
+func (c Config) CheckFounder() error {
+	if !c.Admin {
+		return nil
+	}
+	joins := len(c.Join) > 0 || c.Token != nil
+	switch err := cluster.CheckFounder(c.Folder, joins); {
+	case err == nil:
+		return nil
+	case joins:
+		return fmt.Errorf("%w (--admin), but this node has a join link or a token file", err)
+	default:
+		return fmt.Errorf(`%w, and this node is in a team already. Leave that first, or start a new node (--name)`, err)
+	}
 }

@@ -95,7 +95,7 @@ func testLentModelsVoteWhileOwnersAreOffline(t *simulation.T) {
 
 	bo.Close()
 	cy.Close()
-	eventually(t, "You are in: your node runs.", func() string { _, line := ana.Status(); return line })
+	eventually(t, "You are in: your node runs.", func() string { _, line := ana.Status().Line(); return line })
 	const flower = "sepal_length=5.1&sepal_width=3.5&petal_length=1.4&petal_width=0.2"
 	eventually(t, "setosa ok 3/3: all 3 predict setosa (bo and cy voted through their models, lent today)", consensus(ana, flower))
 	if got := answers(t, ana, api.Options{}); got != all {

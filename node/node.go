@@ -15,7 +15,6 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
-	"caucus/cluster/machine"
 	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/node/api"
@@ -24,31 +23,28 @@ import (
 	"caucus/node/port"
 	"caucus/node/privacy"
 	"caucus/node/server"
+	"caucus/node/status"
 	"caucus/node/team"
 )
 
 // Node is one running node.
 type Node struct {
 	url     string // local address, such as http://localhost:5001
-	machine *machine.Machine
 	folder  *state.Folder
 	public  *port.Addresses
 	team    *team.Team
-	recent  *history.Recent
 	addOns  addOnStatus
 	sent    *privacy.Counter
 	cluster *cluster.Cluster
 	port    *port.Port
 	log     *slog.Logger
 
-	restartCommand func(setting, value string) string
-	switches       privacy.Switches
-	audience       atomic.Pointer[Audience]
-	mailedFiles    []string // the files of --with
-	privacyFlags   string   // flags that the invitation passes on to teammates
+	audience    atomic.Pointer[Audience]
+	mailedFiles []string // the files of --with
 
 	events   *event.Stream
-	observer *observer
+	status   *status.Reporter
+	observer *status.Observer
 
 	started time.Time
 	isDemo  bool
@@ -67,7 +63,6 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 	c.Machine = c.Machine.OrThis()
 	c.Events = cmp.Or(c.Events, event.NewStream(nil))
 	n = &Node{
-		machine:     c.Machine,
 		log:         c.Events.Tee(cmp.Or(c.Log, slog.Default())),
 		events:      c.Events,
 		started:     time.Now(),
@@ -76,9 +71,6 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 		joined:      make(chan error, 1),
 		mailedFiles: c.MailedFiles,
 	}
-	n.switches = c.Switches
-	n.restartCommand = c.restartCommand
-	n.privacyFlags = c.privacyFlags()
 	n.addOns = noAddOns
 	started := n // keep the pointer for the clean-up: "return nil, err" sets n to nil before the deferred call runs
 	defer func() {
@@ -121,13 +113,14 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 		}
 		monitorModelServer(n.team)
 	}
+	n.newStatus(c, s)
 	if err := n.serve(c, s); err != nil {
 		return nil, err
 	}
 	if err := n.cluster.Start(background); err != nil {
 		return nil, err
 	}
-	n.team.Go(n.reportFirstAttempt)
+	n.team.Go(func(ctx context.Context) { n.joined <- n.status.Join.AwaitFirstAttempt(ctx) })
 	if c.OnTeamChange != nil {
 		n.watchAudience(c.OnTeamChange)
 	}
@@ -190,7 +183,6 @@ func (n *Node) newTeam(c Config) (err error) {
 	n.keepDroppedLocal(c)
 	n.team.Overrule(c.Trust, c.Weights, strings.TrimPrefix(n.url, "http://"))
 	n.cluster.SetGate(n.forAudience(n.sent.Gate(c.Switches, n.team)))
-	n.recent = history.NewRecent(n.cluster, n.events)
 	return nil
 }
 
@@ -205,10 +197,9 @@ func (n *Node) newServer(c Config) *server.Server {
 	return &server.Server{
 		Version: c.Version, Origins: c.Origins, Port: n.port.LocalPort(), Events: n.events, Stop: c.Stop, StopOnly: c.StopOnly,
 		Password: n.folder.Password, OldPasswords: n.folder.OldPasswords, RotatePassword: n.rotatePassword, MetricsToken: c.MetricsToken,
-		Team: n.team, Recent: n.recent, Sent: n.sent, Switches: c.Switches, Setup: c.Setup, ClassShares: c.classShares(),
+		Team: n.team, Recent: history.NewRecent(n.cluster, n.events), Sent: n.sent, Switches: c.Switches, Setup: c.Setup, ClassShares: c.classShares(),
 		Persons: c.recognisedPersons(facts.Again),
-		Members: n.Members, Doctor: n.doctor, Ready: n.ready, NotJoined: n.HasNotJoined,
-		Facts: func() privacy.Facts { return n.currentFacts(facts) },
+		Facts:   func() privacy.Facts { return n.currentFacts(facts) },
 	}
 }
 
@@ -219,7 +210,8 @@ func (n *Node) serve(c Config, s *server.Server) error {
 	if err := n.register(); err != nil && !n.port.IsRegistered() { // after a restart on the same Port, the old entry is still valid
 		return fmt.Errorf("registering this node for local commands: %w", err)
 	}
-	n.observe()
+	n.observer = status.Observe(n.team, n.status.Members, n.public, n.events)
+	n.onClose(n.observer.Close)
 	handler := s.Handler()
 	if !slices.ContainsFunc(c.Join, n.finder.IsForeign) {
 		handler = n.port.AwaitingTeammates(n.team, handler)
@@ -270,25 +262,6 @@ func (n *Node) URL() string { return n.url }
 
 // WebUILink returns the local URL of the web UI, with the password.
 func (n *Node) WebUILink() string { return n.url + "/#password=" + n.folder.Password() }
-
-// Joined returns a channel that receives the result of the first attempt to join.
-func (n *Node) Joined() <-chan error { return n.joined }
-
-// IsJoining reports whether the node still tries its join links.
-func (n *Node) IsJoining() bool { return n.cluster.Joining().IsPending }
-
-// IsAlone reports whether no teammate is connected.
-func (n *Node) IsAlone() bool { return n.cluster.IsAlone() }
-
-// WhileJoining returns a context that also ends when IsJoining becomes false.
-func (n *Node) WhileJoining(ctx context.Context) (context.Context, context.CancelFunc) {
-	ctx, cancel := context.WithCancel(ctx)
-	go func() {
-		defer cancel()
-		n.team.Await(ctx, func(*team.View) bool { return !n.IsJoining() })
-	}()
-	return ctx, cancel
-}
 
 // Failed returns a channel that receives an error if the HTTP server stops unexpectedly.
 func (n *Node) Failed() <-chan error { return n.port.Failed() }

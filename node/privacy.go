@@ -9,8 +9,11 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/ml"
+	"caucus/ml/centroids"
+	"caucus/ml/dataset"
 	"caucus/node/addon/lend"
 	"caucus/node/api"
+	"caucus/node/api/shell"
 	"caucus/node/model/lentpredictions"
 	"caucus/node/privacy"
 	"caucus/node/scoring/heldout"
@@ -200,4 +203,25 @@ func (n *Node) currentFacts(f privacy.Facts) privacy.Facts {
 	}
 	f.Left, f.Address = n.sent.Counts(), strings.TrimPrefix(n.url, "http://")
 	return f
+}
+
+// privacyFlags returns this node's privacy flags for the invitation, so that a teammate who pastes
+// it gets the same protection.
+func (c Config) privacyFlags() (flags string) {
+	if c.Table != nil { // only the names that this table has
+		c.Drop = c.Table.Dropped
+	}
+	if len(c.Drop) > 0 { // "+" adds to the teammate's own --drop list instead of replacing it
+		flags = " --drop " + shell.Quote("+"+shell.Columns(c.Drop))
+	}
+	if c.Table != nil && c.Table.PersonColumn != "" && !dataset.IsNoPersons(c.Table.PersonColumn) { // a teammate may lack a column called none
+		flags += shell.Flag("person", c.Table.PersonColumn)
+	}
+	if c.MinRows > centroids.MinRows || c.MinRows == 0 {
+		flags += fmt.Sprint(" --groups ", c.MinRows)
+	}
+	if c.Here {
+		flags += " --here"
+	}
+	return flags
 }

@@ -32,7 +32,7 @@ var layers = [][]string{
 	{"node/scoring"},
 	{"node/server"}, // the core ends here
 	{"node/addon/*"},
-	{"node/export", "node/port"},
+	{"node/export", "node/port", "node/status"},
 	{"node"},
 	{"internal/settings", "internal/terminal"},
 	{"internal/migrate"},

@@ -269,7 +269,7 @@ func (n *notebook) announce(ctx context.Context) error {
 		Invited:    ToAPI(p.Invited),
 	}
 	for _, m := range slices.Concat(team.Members[1:], team.Absent) {
-		if !m.FromFile && !n.node.HasNotJoined() {
+		if !m.FromFile && !n.node.Status().Join.HasNotJoined() {
 			started.Teammates = append(started.Teammates, m.Name)
 		}
 	}
@@ -306,7 +306,7 @@ func (n *notebook) startNotes(team api.Members) (notes []string) {
 	case team.JoinProblem == "":
 		all := append(describe.MemberNotes(team), describe.FindingNotes(team.Differences, n.node.URL())...)
 		notes = slices.DeleteFunc(all, func(one note.Note) bool { return one.Severity == note.IsHint }).Texts()
-	case n.node.HasNotJoined():
+	case n.node.Status().Join.HasNotJoined():
 		notes = []string{"NOT joined: " + team.JoinProblem}
 	default:
 		notes = []string{"You are still in your team, but " + team.JoinProblem}
@@ -318,7 +318,7 @@ func (n *notebook) startNotes(team api.Members) (notes []string) {
 	if rows := n.node.WithheldLabels(); rows > 0 {
 		notes = append(notes, describe.Withheld(rows, "caucus", n.node.URL()))
 	}
-	if text := n.node.TunnelNote(); text != "" {
+	if text := n.node.Status().Network.TunnelNote(); text != "" {
 		notes = append(notes, text)
 	}
 	return notes

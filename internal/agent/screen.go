@@ -99,7 +99,7 @@ func (s *screen) watch(ctx context.Context, changes <-chan change) (*change, err
 			}
 		case <-refresh:
 			refresh = nil
-			in, line := s.Status()
+			in, line := s.Status().Line()
 			if line == before || in && before == "" {
 				s.show(ctx)
 			} else {
@@ -137,7 +137,7 @@ func (s *screen) readEvents() <-chan struct{} {
 
 // show prints what is new.
 func (s *screen) show(ctx context.Context) {
-	if note := s.TunnelNote(); note != s.tunnel {
+	if note := s.Status().Network.TunnelNote(); note != s.tunnel {
 		s.Terminal.Printf("\n%s\n", terminal.Clean(note))
 		s.tunnel = note
 	}
@@ -161,7 +161,7 @@ func (s *screen) show(ctx context.Context) {
 	if isFirst { // last, where the link is easy to find
 		s.showStatus()
 	}
-	if help := s.SearchHelp(); help != "" && !s.seen(help) {
+	if help := s.Status().SearchHelp(); help != "" && !s.seen(help) {
 		s.Terminal.Printf("\n%s\n", terminal.Clean(help))
 	}
 }
@@ -170,7 +170,7 @@ func (s *screen) show(ctx context.Context) {
 func (s *screen) showStatus() {
 	s.PublishChanges()
 	s.readEvents()
-	in, line := s.Status()
+	in, line := s.Status().Line()
 	isNews := s.status == "" || in != s.isIn || !in && line != s.status
 	if isNews && in { // the line counts them
 		s.pending = slices.DeleteFunc(s.pending, func(e api.Event) bool {
@@ -187,7 +187,7 @@ func (s *screen) showStatus() {
 		s.status = line
 		s.isIn = in
 	} else if in && slices.ContainsFunc(s.pending, event.ChangesMembers) {
-		parts = append(parts, s.OnlineSummary())
+		parts = append(parts, s.Status().OnlineSummary())
 	}
 	if link := s.WebUILink(); link != s.page {
 		parts = append(parts, "Page: "+link)
@@ -216,10 +216,10 @@ func (s *screen) newWorth(now api.Worth) (news []string) {
 
 // showInvitation prints the join command whenever it has a new link, as when a tunnel opens.
 func (s *screen) showInvitation(ctx context.Context) {
-	links := s.JoinLinks()
+	links := s.Status().JoinLinks()
 	isNew := func(link string) bool { return !slices.Contains(s.invited, link) }
 	// Until the node has joined, its link would lead to a separate team.
-	if !slices.ContainsFunc(links, isNew) || s.JoinProblem() != nil {
+	if !slices.ContainsFunc(links, isNew) || s.Status().Join.Problem() != nil {
 		return
 	}
 	link := links[0]
@@ -241,7 +241,7 @@ func (s *screen) showInvitation(ctx context.Context) {
 		if line := caucus.InstallLine(); line != "" && !strings.HasPrefix(link, "http://127.") {
 			s.Terminal.ShowLine("They need Caucus first:", line)
 		}
-		if note := s.LinkNote(); note != "" && s.before != nil && !strings.HasPrefix(link, "http://127.") {
+		if note := s.Status().Network.LinkNote(); note != "" && s.before != nil && !strings.HasPrefix(link, "http://127.") {
 			s.Terminal.Say("Note: %s", note)
 		}
 	}

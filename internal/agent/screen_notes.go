@@ -19,7 +19,7 @@ import (
 
 // showNotes prints the notes about the team that have not been printed yet.
 func (s *screen) showNotes(ctx context.Context) {
-	adopting, _ := s.StillAdopting()
+	adopting := s.Status().StillAdopting()
 	team := s.Members(ctx)
 	isAlone := len(team.Members) == 1
 	notes := s.teamLeft(team)

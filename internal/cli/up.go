@@ -65,7 +65,7 @@ If --data is a folder, each file in it gets its own node. The built-in folder
 func showExample(ctx context.Context, n *node.Node, nodes int) error {
 	const timeout = time.Minute // all nodes are in this process, so a late one only means a busy machine
 	late := time.After(timeout)
-	for changed := n.Changed(); n.NumPresent() < nodes; changed = n.Changed() {
+	for changed := n.Changed(); n.Status().NumPresent() < nodes; changed = n.Changed() {
 		select {
 		case <-changed:
 		case <-ctx.Done():

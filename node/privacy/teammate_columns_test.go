@@ -68,7 +68,7 @@ func TestDroppedColumnIsBlankInRowsForMembers(t *testing.T) {
 			config.Drop = []string{c.drop}
 			bo := start(t, other)
 			ana := start(t, config, bo)
-			eventually(t, "2", func() any { return ana.NumPresent() })
+			eventually(t, "2", func() any { return ana.Status().NumPresent() })
 
 			one := fmt.Sprintf(`{"weight": 77, %q: %q}`, c.given, c.value)
 			file := fmt.Sprintf(`{"csv": "weight,%s,diagnosis\n77,%s,ill\n"}`, c.given, c.value)
@@ -114,7 +114,7 @@ func TestKeptColumnThatBeginsLikeADroppedOneIsSent(t *testing.T) {
 		config := learning(t, "ana", table, "diagnosis")
 		config.Drop = []string{"age"}
 		ana := start(t, config, start(t, learning(t, "bo", table, "diagnosis")))
-		eventually(t, "2", func() any { return ana.NumPresent() })
+		eventually(t, "2", func() any { return ana.Status().NumPresent() })
 		reply := ana.asOwner("GET /consensus?wait=all&weight=70&age_unknown=1")
 		has(t, reply, "all 2 predict ill")
 		lacks(t, reply, `"lacks"`)

@@ -1,4 +1,4 @@
-package node
+package status
 
 import (
 	"context"
@@ -15,10 +15,12 @@ import (
 	"caucus/node/team"
 )
 
-// An observer publishes the differences between successive views of the team as events.
-type observer struct {
-	node   *Node
-	events *event.Stream
+// An Observer publishes the differences between successive views of the team as events.
+type Observer struct {
+	team      *team.Team
+	members   func(*team.View) api.Members
+	addresses Addresses
+	events    *event.Stream
 
 	mu       sync.Mutex
 	online   map[identity.ID]api.Member
@@ -36,34 +38,33 @@ type observer struct {
 	recheck  time.Time // when a view is requested, for members that are still adopting classes
 }
 
-// observe publishes the node's start, and then the changes of its team.
-func (n *Node) observe() {
-	o := &observer{
-		node:     n,
-		events:   n.events,
-		muted:    map[identity.ID]bool{},
-		details:  map[api.EventKind]string{},
-		warnings: map[string]bool{},
-		removals: map[cluster.Removal]bool{},
+// Observe publishes the start of t's node, and then the changes of t. members is as [Reporter.Members].
+func Observe(t *team.Team, members func(*team.View) api.Members, addresses Addresses, events *event.Stream) *Observer {
+	o := &Observer{
+		team:      t,
+		members:   members,
+		addresses: addresses,
+		events:    events,
+		muted:     map[identity.ID]bool{},
+		details:   map[api.EventKind]string{},
+		warnings:  map[string]bool{},
+		removals:  map[cluster.Removal]bool{},
 	}
-	for _, r := range n.cluster.Removals() {
+	for _, r := range t.Cluster.Removals() {
 		o.removals[r] = true
 	}
-	n.observer = o
-	n.onClose(o.close)
-	n.events.Publish(memberEvent(api.EventStart, n.members(n.team.CurrentView()).Members[0]))
-	o.update()
-	n.team.Watch(func(context.Context, *team.View) { o.update() })
+	events.Publish(memberEvent(api.EventStart, members(t.CurrentView()).Members[0]))
+	o.Update()
+	t.Watch(func(context.Context, *team.View) { o.Update() })
+	return o
 }
 
-// PublishChanges brings the event stream up to date with what Members and Status report now.
-func (n *Node) PublishChanges() { n.observer.update() }
-
-func (o *observer) update() {
+// Update brings the event stream up to date with the current view.
+func (o *Observer) Update() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	v := o.node.team.CurrentView()
-	now := o.node.members(v)
+	v := o.team.CurrentView()
+	now := o.members(v)
 	o.publishRemovals(v)
 	o.publishResignation()
 	o.publishDepartures(now, v)
@@ -84,15 +85,15 @@ func hasID(id identity.ID) func(*team.Member) bool {
 	return func(m *team.Member) bool { return m.ID == id }
 }
 
-func (o *observer) publishAbout(kind api.EventKind, name string, id identity.ID) {
+func (o *Observer) publishAbout(kind api.EventKind, name string, id identity.ID) {
 	o.publishInOrder(api.Event{Kind: kind, Member: name, MemberID: string(id)})
 }
 
-func (o *observer) publishRemovals(v *team.View) {
+func (o *Observer) publishRemovals(v *team.View) {
 	before := o.removals
 	o.removals = map[cluster.Removal]bool{}
-	for _, r := range o.node.cluster.Removals() {
-		isGone := !r.IsRefused && r.ID != v.Self.ID && o.node.cluster.Name(r.ID) == ""
+	for _, r := range o.team.Cluster.Removals() {
+		isGone := !r.IsRefused && r.ID != v.Self.ID && o.team.Cluster.Name(r.ID) == ""
 		if m := v.Member(r.ID); !before[r] && isGone && m != nil && m.Online {
 			continue // the next view will lack it
 		}
@@ -109,8 +110,8 @@ func (o *observer) publishRemovals(v *team.View) {
 	}
 }
 
-func (o *observer) publishResignation() {
-	admin := o.node.cluster.Admin()
+func (o *Observer) publishResignation() {
+	admin := o.team.Cluster.Admin()
 	if o.hasAdmin && admin.HasResigned {
 		o.events.Publish(api.Event{Kind: api.EventResignation})
 	}
@@ -118,7 +119,7 @@ func (o *observer) publishResignation() {
 }
 
 // publishDepartures reports the members that are no longer online, or no longer in the team.
-func (o *observer) publishDepartures(now api.Members, v *team.View) {
+func (o *Observer) publishDepartures(now api.Members, v *team.View) {
 	for id, name := range o.known {
 		_, wasOnline := o.online[id]
 		isOnline := func(m api.Member) bool { return m.ID == string(id) && m.State != api.Offline }
@@ -127,7 +128,7 @@ func (o *observer) publishDepartures(now api.Members, v *team.View) {
 		case slices.ContainsFunc(now.Members, isOnline):
 		case away < 0:
 			o.publishAbout(api.EventLeave, name, id)
-		case !wasOnline || o.node.cluster.RemovedBy() != "": // its removal explains why the others have gone
+		case !wasOnline || o.team.Cluster.RemovedBy() != "": // its removal explains why the others have gone
 		case v.Away[away].Left:
 			o.publishAbout(api.EventShutdown, name, id)
 		default:
@@ -137,22 +138,25 @@ func (o *observer) publishDepartures(now api.Members, v *team.View) {
 }
 
 // publishArrivals reports the members that have come online, and the model servers that went down or came back.
-func (o *observer) publishArrivals(now api.Members, v *team.View) {
+func (o *Observer) publishArrivals(now api.Members, v *team.View) {
 	online := map[identity.ID]api.Member{}
 	known := map[identity.ID]string{}
 	for i, m := range slices.Concat(now.Members, now.Absent) {
 		id := identity.ID(m.ID)
 		was, wasOnline := o.online[id]
-		if m.State == api.Offline || !wasOnline && v.Member(id).IsArriving() {
+		isOffline := m.State == api.Offline
+		isArriving := !isOffline && !wasOnline && v.Member(id).IsArriving()
+		if isOffline || isArriving {
 			wasKnown := o.known[id] != "" || o.known == nil // the first view has the saved members
-			if wasKnown && (m.State != api.Offline || slices.ContainsFunc(v.Away, hasID(id))) {
+			isInTeam := isArriving || slices.ContainsFunc(v.Away, hasID(id))
+			if wasKnown && isInTeam {
 				known[id] = m.Name
 			}
 			continue
 		}
 		online[id] = m
 		known[id] = m.Name
-		if i > 0 && !wasOnline && o.node.cluster.IsKnownMember(id) {
+		if i > 0 && !wasOnline && o.team.Cluster.IsKnownMember(id) {
 			o.publishArrival(m)
 		}
 		if m.Down && !was.Down {
@@ -165,7 +169,7 @@ func (o *observer) publishArrivals(now api.Members, v *team.View) {
 	o.known = known
 }
 
-func (o *observer) publishArrival(m api.Member) {
+func (o *Observer) publishArrival(m api.Member) {
 	e := memberEvent(api.EventJoin, m)
 	e.Peer = m.Via
 	if o.known[identity.ID(m.ID)] != "" {
@@ -176,7 +180,7 @@ func (o *observer) publishArrival(m api.Member) {
 }
 
 // publishIncompatible reports each member with another protocol once.
-func (o *observer) publishIncompatible(now api.Members) {
+func (o *Observer) publishIncompatible(now api.Members) {
 	reasons := map[string]string{}
 	for _, m := range now.IncompatibleMembers() {
 		reasons[m.ID] = m.Reason
@@ -189,29 +193,29 @@ func (o *observer) publishIncompatible(now api.Members) {
 }
 
 // publishProblems reports when the join, the tunnel or the public URL changes.
-func (o *observer) publishProblems(now api.Members) {
+func (o *Observer) publishProblems(now api.Members) {
 	hasChanged := func(kind api.EventKind, detail string) bool {
 		before := o.details[kind]
 		o.details[kind] = detail
 		return detail != before
 	}
-	hasFailed := now.JoinProblem != "" && !o.node.cluster.Joining().IsFirstAttempt()
+	hasFailed := now.JoinProblem != "" && !o.team.Cluster.Joining().IsFirstAttempt()
 	if hasChanged(api.EventNotJoined, now.JoinProblem) && hasFailed {
 		o.events.Publish(api.Event{Kind: api.EventNotJoined, Detail: now.JoinProblem})
 	}
 	if hasChanged(api.EventTunnel, now.TunnelProblem) && now.TunnelProblem != "" {
 		o.events.Publish(api.Event{Kind: api.EventTunnel, Detail: now.TunnelProblem})
 	}
-	if url := o.node.public.PublicURL(); hasChanged(api.EventURL, url) {
+	if url := o.addresses.PublicURL(); hasChanged(api.EventURL, url) {
 		o.events.Publish(api.Event{Kind: api.EventURL, URL: url})
 	}
 }
 
-// maxWarnings bounds observer.warnings, which teammates can add to.
+// maxWarnings bounds Observer.warnings, which teammates can add to.
 const maxWarnings = 1000
 
 // publishWarnings reports each warning once. It omits the texts about data, which can quote feature values.
-func (o *observer) publishWarnings(now api.Members) {
+func (o *Observer) publishWarnings(now api.Members) {
 	once := func(key string, e api.Event) {
 		if !o.warnings[key] && len(o.warnings) < maxWarnings {
 			o.warnings[key] = true
@@ -223,10 +227,10 @@ func (o *observer) publishWarnings(now api.Members) {
 		const text = `the model has warnings; "caucus doctor" shows them`
 		o.events.Publish(api.Event{Kind: api.EventNote, Detail: text, Count: count})
 	}
-	adopting, until := o.node.StillAdopting()
+	adopting, until := stillAdopting(o.team.CurrentView())
 	if adopting != nil && until != o.recheck {
 		o.recheck = until
-		time.AfterFunc(time.Until(until), o.node.team.Changed) // the console looks again then, too
+		time.AfterFunc(time.Until(until), o.team.Changed) // the console looks again then, too
 	}
 	isSettled := func(name string) bool { return !slices.Contains(adopting, name) }
 	for _, d := range now.Differences {
@@ -241,7 +245,7 @@ func (o *observer) publishWarnings(now api.Members) {
 	}
 }
 
-func (o *observer) publishMuted(v *team.View) {
+func (o *Observer) publishMuted(v *team.View) {
 	for _, m := range v.Voters {
 		isMuted := v.Learned.IsMuted(m)
 		switch {
@@ -257,14 +261,17 @@ func (o *observer) publishMuted(v *team.View) {
 }
 
 // publishWeights reports the mean weights whenever one changes by a percentage point, but only while somebody watches.
-func (o *observer) publishWeights(v *team.View) {
+func (o *Observer) publishWeights(v *team.View) {
 	if !o.events.IsWatched() {
 		o.weights = nil
 		return
 	}
 	isFirst := o.weights == nil
 	isSettled := v.Measured && len(o.held) == 0 && !slices.ContainsFunc(v.Members, (*team.Member).IsArriving)
-	if isFirst && len(v.Voters) == 1 || !isFirst && !isSettled {
+	if isFirst && len(v.Voters) == 1 {
+		return
+	}
+	if !isFirst && !isSettled {
 		return
 	}
 	e := api.Event{Kind: api.EventWeights}

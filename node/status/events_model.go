@@ -1,4 +1,4 @@
-package node
+package status
 
 import (
 	"slices"
@@ -19,7 +19,7 @@ type heldEvent struct {
 	until time.Time
 }
 
-// A seenModel is what the observer last knew about a teammate's model.
+// A seenModel is what the Observer last knew about a teammate's model.
 type seenModel struct {
 	api.ModelSummary
 	hash    uint32
@@ -36,7 +36,7 @@ func modelOf(m *team.Member) seenModel {
 }
 
 // publishInOrder publishes an event about a member after the held ones, or holds it if it may belong to a restart.
-func (o *observer) publishInOrder(e api.Event) {
+func (o *Observer) publishInOrder(e api.Event) {
 	id := identity.ID(e.MemberID)
 	isReturn := e.Kind == api.EventRecovery && slices.ContainsFunc(o.held, isAbout(id))
 	if !isReturn {
@@ -53,7 +53,7 @@ func (o *observer) publishInOrder(e api.Event) {
 			o.held[i].until = until
 		}
 	}
-	time.AfterFunc(restartGrace, o.node.team.Changed)
+	time.AfterFunc(restartGrace, o.team.Changed)
 }
 
 func isAbout(id identity.ID) func(heldEvent) bool {
@@ -61,7 +61,7 @@ func isAbout(id identity.ID) func(heldEvent) bool {
 }
 
 // release publishes the held events that are due.
-func (o *observer) release(isDue func(heldEvent) bool) {
+func (o *Observer) release(isDue func(heldEvent) bool) {
 	for _, e := range o.held {
 		if isDue(e) {
 			o.events.Publish(e.Event)
@@ -70,8 +70,8 @@ func (o *observer) release(isDue func(heldEvent) bool) {
 	o.held = slices.DeleteFunc(o.held, isDue)
 }
 
-// close publishes all held events.
-func (o *observer) close() error {
+// Close publishes all held events.
+func (o *Observer) Close() error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.release(func(heldEvent) bool { return true })
@@ -80,7 +80,7 @@ func (o *observer) close() error {
 
 // publishNewModels reports the teammates that have restarted with another model. The first view has the saved cards,
 // so that includes changes made while this node was off.
-func (o *observer) publishNewModels(v *team.View) {
+func (o *Observer) publishNewModels(v *team.View) {
 	models := map[identity.ID]seenModel{}
 	for _, m := range v.Known()[1:] {
 		before, wasSeen := o.models[m.ID]
@@ -101,7 +101,7 @@ func (o *observer) publishNewModels(v *team.View) {
 	o.release(func(e heldEvent) bool { return !now.Before(e.until) })
 }
 
-func (o *observer) publishRestart(m *team.Member, before, after seenModel) {
+func (o *Observer) publishRestart(m *team.Member, before, after seenModel) {
 	if before.hash == after.hash {
 		o.release(isAbout(m.ID))
 		return

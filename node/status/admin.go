@@ -1,4 +1,4 @@
-package node
+package status
 
 import (
 	"errors"
@@ -20,17 +20,17 @@ const (
 )
 
 // addAdmin adds the team's administrator and its recent removals to the reply of GET /members.
-func (n *Node) addAdmin(reply *api.Members) {
-	admin := n.cluster.Admin()
+func addAdmin(reply *api.Members, c *cluster.Cluster, isJoined bool) {
+	admin := c.Admin()
 	if admin.ID != "" {
 		reply.Admin = &api.Admin{ID: string(admin.ID), Name: admin.Name}
 	}
-	reply.RemovedBy = n.cluster.RemovedBy()
-	reply.AdminNotes = append(n.adminNotes(admin), n.conflictNotes()...)
-	for _, m := range n.cluster.Keepable() {
+	reply.RemovedBy = c.RemovedBy()
+	reply.AdminNotes = append(adminNotes(c, admin, isJoined), conflictNotes(c)...)
+	for _, m := range c.Keepable() {
 		reply.Keepable = append(reply.Keepable, api.MemberKey{ID: string(m.ID), Name: m.Name})
 	}
-	for _, r := range slices.Backward(n.cluster.Removals()) {
+	for _, r := range slices.Backward(c.Removals()) {
 		if time.Since(r.Time) < removalAge && len(reply.Removals) < listedRemovals {
 			removal := api.Removal{Name: r.Name, By: r.ByName, Time: r.Time, IsRefused: r.IsRefused}
 			removal.Text = event.Describe(removalEvent(r))
@@ -48,24 +48,24 @@ func removalEvent(r cluster.Removal) api.Event {
 }
 
 // conflictNotes reports concurrent removals that could not be merged.
-func (n *Node) conflictNotes() (notes []string) {
-	if c := n.cluster.RemovalStatus().Conflict; c.By != "" && !c.IsSplit {
+func conflictNotes(c *cluster.Cluster) (notes []string) {
+	if conflict := c.RemovalStatus().Conflict; conflict.By != "" && !conflict.IsSplit {
 		const text = "a removal by %s is undone, since that member had been locked out itself. " +
 			"Check the members, and repeat the removal if needed"
-		notes = append(notes, fmt.Sprintf(text, c.ByName))
+		notes = append(notes, fmt.Sprintf(text, conflict.ByName))
 	}
-	if split := n.splitNote(); split != "" {
+	if split := splitNote(c); split != "" {
 		notes = append(notes, split)
 	}
 	return notes
 }
 
 // splitNote says how the team has split, or returns "".
-func (n *Node) splitNote() string {
+func splitNote(c *cluster.Cluster) string {
 	const lockout = "%s and a member on this side have locked each other out"
-	status := n.cluster.RemovalStatus()
-	apart := n.cluster.MembersApart()
-	rivals := n.cluster.Rivals()
+	status := c.RemovalStatus()
+	apart := c.MembersApart()
+	rivals := c.Rivals()
 	switch {
 	case len(status.Disputes) > 0:
 		return disputeNote(status)
@@ -76,7 +76,7 @@ func (n *Node) splitNote() string {
 		const text = "the team may have split: %s followed a different removal, or joined another team. " +
 			"After a split, one side joins by the other's link"
 		return fmt.Sprintf(text, phrase.First(rivals, 3))
-	case status.Conflict.IsSplit && !n.cluster.IsOnThisSide(status.Conflict.By): // its record can outlast the split
+	case status.Conflict.IsSplit && !c.IsOnThisSide(status.Conflict.By): // its record can outlast the split
 		return fmt.Sprintf(lockout, status.Conflict.ByName)
 	}
 	return ""
@@ -99,7 +99,7 @@ func disputeNote(status cluster.RemovalStatus) string {
 }
 
 // adminNotes warns of members that may not follow this node when somebody is removed.
-func (n *Node) adminNotes(admin cluster.Admin) (notes []string) {
+func adminNotes(c *cluster.Cluster, admin cluster.Admin, isJoined bool) (notes []string) {
 	if admin.Conflicts != nil {
 		const text = "the administrator that %s would obey is not the one of this node's join link, so a removal may split " +
 			"the team. Ask the team's founder for the link"
@@ -111,7 +111,7 @@ func (n *Node) adminNotes(admin cluster.Admin) (notes []string) {
 		notes = append(notes, fmt.Sprintf(text, admin.Former))
 	}
 	var dropouts []string
-	for _, m := range n.cluster.Away() {
+	for _, m := range c.Away() {
 		hasOtherLink := errors.Is(m.Problem, session.ErrNewer) || errors.Is(m.Problem, cluster.ErrDiverged)
 		if m.ID == admin.ID && errors.Is(m.Problem, session.ErrOlder) {
 			notes = append(notes, "the administrator "+admin.Name+" has an older join link, or has left the team")
@@ -119,33 +119,17 @@ func (n *Node) adminNotes(admin cluster.Admin) (notes []string) {
 			dropouts = append(dropouts, m.Name)
 		}
 	}
-	if dropouts != nil && n.JoinProblem() == nil && n.splitNote() == "" {
+	if dropouts != nil && isJoined && splitNote(c) == "" {
 		link := "This node's link"
 		if admin.ID != "" && !admin.IsPresent { // she may have replaced this node's link, too
 			link = "The link of " + admin.Name
 		}
 		note := phrase.First(dropouts, 3) + " dropped out, and got a newer join link, as by a removal that does not count. " +
 			link + " brings them back"
-		if admin.ID == n.folder.Key().ID() {
+		if admin.ID == c.Self().ID {
 			note += ". If this node was restored from a backup, join by their link instead"
 		}
 		notes = append(notes, note)
 	}
 	return notes
-}
-
-// CheckFounder returns an error if c.Admin is set, but the node is not founding a team. c.Folder must be open.
-func (c Config) CheckFounder() error {
-	if !c.Admin {
-		return nil
-	}
-	joins := len(c.Join) > 0 || c.Token != nil
-	switch err := cluster.CheckFounder(c.Folder, joins); {
-	case err == nil:
-		return nil
-	case joins:
-		return fmt.Errorf("%w (--admin), but this node has a join link or a token file", err)
-	default:
-		return fmt.Errorf(`%w, and this node is in a team already. Leave that first, or start a new node (--name)`, err)
-	}
 }
