@@ -7,7 +7,7 @@
 // An Advice is an argument of a message:
 //
 //	fmt.Errorf("%s is not a usable target. %w", column, advice.ChooseTarget)
-//	terminal.Say("Note: %s may leak the target. %s", column, advice.Drop(column))
+//	note.Notice("%s may leak the target. %s", column, advice.Drop(column))
 //
 // It is also the fix of a note; python/caucus/_fixes.py words those. A one-off sentence that suits every interface needs
 // no code. It may name its flag in parentheses, which the web UI omits: "Lend your model (--lend)."

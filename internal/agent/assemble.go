@@ -2,16 +2,12 @@ package agent
 
 import (
 	"cmp"
-	"context"
-	"fmt"
 	"slices"
 	"time"
 
-	"caucus/cluster"
 	"caucus/internal/agent/loader"
 	"caucus/internal/agent/resume"
 	"caucus/internal/settings"
-	"caucus/internal/terminal"
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
@@ -19,6 +15,7 @@ import (
 	"caucus/node"
 	"caucus/node/addon/hiddentest/split"
 	"caucus/node/export"
+	"caucus/node/note"
 )
 
 // A spec has the settings of one start, and what they replace.
@@ -53,49 +50,12 @@ func (s spec) hasDialog() bool {
 // A draft is a node's configuration with the model loaded. assemble completes it.
 type draft struct {
 	node.Config
-	parent fromParent // what a notebook has sent, if the model comes from one
-	notes  []string   // notes about the lent copy and the files of --with; a notebook shows them as warnings
+	parent   fromParent // what a notebook has sent, if the model comes from one
+	warnings note.List  // about the lent copy, the rows that leave and the files of --with; a notebook shows them
 
 	lacksPersons bool            // the stated persons are not found, so no centroids may leave
 	request      *export.Request // what Policy is made from
 	unanswered   time.Duration   // see spec
-}
-
-// note adds notes to d, and prints them unless a notebook will.
-func (h *Host) note(d *draft, notes ...string) {
-	d.notes = append(d.notes, notes...)
-	if d.parent.rows == nil {
-		h.Terminal.Notes(notes)
-	}
-}
-
-// openDraft loads or trains a node's model, and opens its hidden test, if any. config.Folder must be set. If the user named
-// no training table or target column, it tries to get them from the team.
-func (h *Host) openDraft(ctx context.Context, config node.Config, model spec, parent fromParent) (draft, error) {
-	if err := config.CheckFounder(); err != nil {
-		return draft{}, terminal.WithCode(terminal.ExitUsage, err)
-	}
-	taken, err := h.followTeam(ctx, config, &model)
-	if err != nil {
-		return draft{}, err
-	}
-	if taken.Taken != nil && model.HandOut {
-		return draft{}, terminal.UsageError("only %s can hand out this table. To hand out one of your own, name its file", taken.Taken.KeeperName)
-	}
-	if model.HandOut {
-		defer h.Loader().LowerGCTarget()()
-	}
-	past, err := h.readHistory(config.Folder, model)
-	if err != nil {
-		return draft{}, err
-	}
-	d, err := h.openModelAndTest(ctx, draft{Config: config, parent: parent}, model, past, len(config.Join) > 0 || cluster.HasMembers(config.Folder))
-	if err != nil {
-		return d, err
-	}
-	d.HiddenTest.Takes, d.HiddenTest.Taken = taken.Takes, taken.Taken
-	d.unanswered = model.unanswered
-	return d, nil
 }
 
 // assemble completes a node's configuration. Every command that starts a node calls it. So does Preview, so that its
@@ -137,7 +97,7 @@ func (d *draft) groups(minRows int) (set *centroids.Set) {
 }
 
 // fewCentroidsNote warns if a table of many rows has so few persons that its centroids say little about teammates.
-func (d *draft) fewCentroidsNote(minRows int) []string {
+func (d *draft) fewCentroidsNote(minRows int) note.List {
 	const enough = 10
 	if minRows <= 0 || d.lacksPersons || d.SendsRows || d.Table == nil || d.Table.Persons == nil {
 		return nil
@@ -148,7 +108,7 @@ func (d *draft) fewCentroidsNote(minRows int) []string {
 	}
 	const text = "a centroid needs %d persons, so your table has only %d to test teammates on. " +
 		"A faulty one may go unnoticed, unless it lends its model or you label rows"
-	return []string{fmt.Sprintf(text, max(minRows, centroids.MinRows), count)}
+	return note.List{note.Warning(text, max(minRows, centroids.MinRows), count)}
 }
 
 // groupsOfParent clusters a notebook's rows by the columns that are neither dropped nor identify persons.

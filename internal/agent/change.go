@@ -12,7 +12,6 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/internal/advice"
-	"caucus/internal/agent/loader"
 	"caucus/internal/agent/resume"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
@@ -270,8 +269,9 @@ func (h *runner) checkTask(ctx context.Context, c change, typed settings.Setting
 		return request, err
 	}
 	h.files.Use(slices.Concat(h.plan.files(), typed.Files())...)
-	reading := h.Terminal.With(terminal.Listener{Progress: h.setProgress})
-	request = settings.Request{Given: typed, TaskOf: resume.TaskReader(reading, loader.LoadModel)}
+	reading := h.Loader()
+	reading.Progress = h.beginStep
+	request = settings.Request{Given: typed, TaskOf: resume.TaskReader(reading)}
 	if typed.Has(settings.Data) && typed.Data == "" && h.node.CanTakeTable() {
 		err = h.node.FetchTable(ctx)
 	} else if !c.IsConfirmed {
@@ -282,8 +282,13 @@ func (h *runner) checkTask(ctx context.Context, c change, typed settings.Setting
 	return request, err
 }
 
-func (h *runner) setProgress(what string, part float64) {
-	h.progress.Store(&api.Progress{What: what, Part: part})
+// beginStep returns the callback for the progress of a step, which both the terminal and the web UI show.
+func (h *runner) beginStep(what string) func(part float64) {
+	draw := h.Terminal.Progress(what)
+	return func(part float64) {
+		h.progress.Store(&api.Progress{What: what, Part: part})
+		draw(part)
+	}
 }
 
 // leftBehind returns the question that the user must confirm if a change would cost the node its teammates or its labelled
@@ -314,7 +319,7 @@ func (h *runner) leftBehind(ctx context.Context, request settings.Request, links
 		if last.Labelled && !last.Effective.Here {
 			warning += "The new team gets the features of your labelled rows. "
 		}
-		if h.mayLeaveCopy(ctx, h.folder, links) {
+		if mayLeaveCopy(ctx, h.Machine, h.folder, links) {
 			warning += copyStays + ". To take it back, first switch off lending while a teammate is online. "
 		}
 		return warning + "Join it anyway?"

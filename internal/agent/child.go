@@ -173,7 +173,7 @@ func (n *notebook) admit(c settings.Change) error {
 	return api.NewProblem(http.StatusForbidden, fmt.Sprintf("%s cannot change while it runs. %s", refused.Keys()[0], changeInNotebook))
 }
 
-func (n *notebook) complete(p *plan, out *Host) {
+func (n *notebook) complete(p *plan, show note.Sink) {
 	p.config.Setup.Fixed = changeInNotebook
 	if n.node == nil {
 		p.config.DisplayName = n.firstName(p)
@@ -182,22 +182,22 @@ func (n *notebook) complete(p *plan, out *Host) {
 	}
 	if columns := resume.Undropped(p.Last.Effective, p.Settings, p.config.Model.Card()); n.hasStarted && len(columns) > 0 {
 		const text = "%s is no longer dropped, so others can see data about it. A new drop list replaces the saved one"
-		p.warnings = append(p.warnings, fmt.Sprintf(text, strings.Join(columns, ", ")))
+		p.warnings = append(p.warnings, note.Warning(text, strings.Join(columns, ", ")))
 	}
 	if !n.hasStarted {
 		p.warnings = append(p.warnings, n.droppedByOthersNote(p)...)
 	}
 	if n.parent.rows == nil || n.hasStarted { // at the start, a parent that sends rows says that itself
-		out.showConsents(p.config)
-		out.showMailedAndRare(p.config)
+		showConsents(show, p.config)
+		showMailedAndRare(show, p.config)
 	}
 	if n.parent.rows != nil {
-		p.printed = append(p.printed, p.warnings...)
+		p.notes = append(p.notes, p.warnings...)
 	}
 }
 
 // droppedByOthersNote warns of the features that another node of the user drops, as resume.WarnOfUndropped does.
-func (n *notebook) droppedByOthersNote(p *plan) []string {
+func (n *notebook) droppedByOthersNote(p *plan) note.List {
 	others := settings.Settings{Drop: n.othersDrop}
 	columns := resume.Undropped(others, p.Settings, p.config.Model.Card())
 	if len(columns) == 0 {
@@ -206,7 +206,7 @@ func (n *notebook) droppedByOthersNote(p *plan) []string {
 	list, _ := json.Marshal(slices.Concat(p.Settings.Drop, columns)) // cannot fail for strings
 	const text = "another node of yours drops %s. This one does not, so others can see data about it. " +
 		"To drop it: node.set(drop=%s)"
-	return []string{fmt.Sprintf(text, strings.Join(columns, ", "), list)}
+	return note.List{note.Warning(text, strings.Join(columns, ", "), list)}
 }
 
 // firstName returns the name that teammates see. A generated one has the current model type.
@@ -245,7 +245,7 @@ func (n *notebook) save(p *plan) {
 		write = p.Record.WriteJoin
 	}
 	if err := write(n.folder); err != nil {
-		p.warnings = append(p.warnings, fmt.Sprintf("saving the settings failed, so repeat them next time: %v", err))
+		p.warnings = append(p.warnings, note.Warning("saving the settings failed, so repeat them next time: %v", err))
 	}
 }
 
@@ -314,7 +314,7 @@ func (n *notebook) startNotes(team api.Members) (notes []string) {
 	if len(n.plan.Record.Joining) > 0 && !n.plan.Change.Given().Has(settings.Join) {
 		notes = append(notes, `your last join is still pending. To cancel it, pass join=""`)
 	}
-	notes = slices.Concat(notes, n.plan.Notes, n.plan.warnings)
+	notes = slices.Concat(notes, n.plan.Notes, n.plan.warnings.Texts())
 	if rows := n.node.WithheldLabels(); rows > 0 {
 		notes = append(notes, describe.Withheld(rows, "caucus", n.node.URL()))
 	}

@@ -5,12 +5,12 @@ import (
 	"reflect"
 
 	"caucus/cluster"
-	"caucus/internal/agent/loader"
 	"caucus/internal/agent/resume"
 	"caucus/internal/settings"
 	"caucus/ml"
 	"caucus/node"
 	"caucus/node/addon/hiddentest/split"
+	"caucus/node/note"
 )
 
 // A consent is for one task and one team; see settings.Scope. The task is known before the node starts. The team may
@@ -50,7 +50,7 @@ func (h *runner) checkHandOutTask(d resume.Decision) resume.Decision {
 	if scopes[settings.HandOut].Task.Target == "" && scopes[settings.Test].Task.Target == "" {
 		return d
 	}
-	task := resume.TaskReader(h.Terminal, loader.LoadModel)(d.Settings, d.Last.TeamTargets())
+	task := resume.TaskReader(h.Loader())(d.Settings, d.Last.TeamTargets())
 	d, notes := withoutOtherTasks(d, task)
 	d.Notes = append(d.Notes, notes...)
 	return d
@@ -95,7 +95,8 @@ func (h *runner) reviewConsents(ctx context.Context) error {
 	if err == nil || h.node == nil {
 		return err
 	}
-	h.Terminal.Say("Note: this team gets nothing that was meant for another, but%s failed: %v", off.Flags(), err)
+	const text = "this team gets nothing that was meant for another, but%s failed: %v"
+	h.Terminal.Show(note.Notice(text, off.Flags(), err))
 	return nil
 }
 
@@ -121,7 +122,7 @@ func (h *runner) bindConsents() {
 		return
 	}
 	if err := h.plan.Record.Write(h.folder); err != nil {
-		h.Terminal.Say("Note: saving the settings failed: %v", err)
+		h.Terminal.Show(note.Notice("saving the settings failed: %v", err))
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/model/upstream/curl"
+	"caucus/node/note"
 )
 
 // A console is the owner of a node that a command or a double click has started.
@@ -27,19 +28,19 @@ type console struct {
 
 func (h *console) admit(settings.Change) error { return nil }
 
-func (h *console) complete(p *plan, out *Host) {
+func (h *console) complete(p *plan, show note.Sink) {
 	if p.Record.KeepsName {
 		p.config.DisplayName = p.Record.Name
 	}
 	p.Record.Name = p.config.ShownName()
 	p.config.DisplayName = p.Record.Name // pin the name, so that rolling back to this plan also undoes a rename
 	p.config.RestartCommand = h.selected.RestartCommand(p.Record.Name)
-	h.selected.WarnOfUndropped(out.Terminal, p.Decision, p.config.Model.Card())
+	h.selected.WarnOfUndropped(show, p.Decision, p.config.Model.Card())
 	p.awaitsTeam = p.mayLapse()
 	if !p.awaitsTeam {
-		out.showConsents(p.config)
+		showConsents(show, p.config)
 	}
-	out.showMailedAndRare(p.config)
+	showMailedAndRare(show, p.config)
 }
 
 func (h *console) record(p *plan, card ml.Card) settings.Record {
@@ -59,7 +60,7 @@ func (h *console) announce(context.Context) error {
 	n, config := h.node, h.plan.config
 	if h.plan.awaitsTeam {
 		h.plan.awaitsTeam = false
-		h.showConsents(config)
+		showConsents(h.Terminal.Show, config)
 	}
 	if h.name != n.Name() {
 		h.name = n.Name()
@@ -73,9 +74,9 @@ func (h *console) announce(context.Context) error {
 		h.Terminal.Hint("the leaderboard lists you as "+n.Name(), "You can set your name in the web UI")
 	}
 	if rows := n.WithheldLabels(); rows > 0 {
-		note := describe.Withheld(rows, terminal.Program(), n.URL())
-		h.Terminal.Notes([]string{note})
-		h.events.Publish(api.Event{Kind: api.EventNote, Detail: note})
+		text := describe.Withheld(rows, terminal.Program(), n.URL())
+		h.Terminal.Show(note.Warning("%s", text))
+		h.events.Publish(api.Event{Kind: api.EventNote, Detail: text})
 	}
 	h.publishPlan()
 	isFirst := h.screen == nil
@@ -117,8 +118,8 @@ func (h *console) showCentroids() {
 	config := h.plan.config
 	isOwnTable := !h.plan.hasFlowers() && config.HiddenTest.Offered == nil && config.HiddenTest.Taken == nil
 	if isOwnTable && config.Groups != nil && firstTime(config.Folder, "groups-told") {
-		const text = "Note: teammates get centroids of your table, each the mean of %d or more rows (--groups 0 sends none)"
-		h.Terminal.Say(text, slices.Min(config.Groups.Rows))
+		const text = "teammates get centroids of your table, each the mean of %d or more rows (--groups 0 sends none)"
+		h.Terminal.Show(note.Notice(text, slices.Min(config.Groups.Rows)))
 	}
 }
 

@@ -23,6 +23,7 @@ import (
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/node/note"
 )
 
 // A demoNode is one of the nodes that "caucus up" starts.
@@ -143,7 +144,7 @@ func (h *Host) Up(ctx context.Context, demo Demo, ready func(last *node.Node, co
 		defer last.Close()
 		nodes = append(nodes, last)
 		if i == 0 && !strings.HasSuffix(last.URL(), ":"+ports[0]) {
-			h.Terminal.Say("Note: port %s is in use. In the examples, use %s instead.", ports[0], last.URL())
+			h.Terminal.Show(note.Notice("port %s is in use. In the examples, use %s instead.", ports[0], last.URL()))
 		}
 		if err := <-last.Joined(); err != nil {
 			return err

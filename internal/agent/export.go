@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/machine"
 	"caucus/cluster/state"
 	"caucus/internal/agent/resume"
 	"caucus/internal/migrate"
@@ -14,6 +15,7 @@ import (
 	"caucus/internal/terminal"
 	"caucus/internal/terminal/describe"
 	"caucus/ml/train"
+	"caucus/node/note"
 	"caucus/node/privacy"
 )
 
@@ -24,7 +26,7 @@ func (h *Host) Export(ctx context.Context, c settings.Change, defaultName string
 		return nil, terminal.UsageError("pass your table, for example: caucus export site.csv --save north.caucus")
 	}
 	var none settings.Last
-	c.Related = none.OthersWithTable(given, h.savedNodes())
+	c.Related = none.OthersWithTable(given, savedNodes(h.Machine))
 	if root, err := h.Machine.Folder("nodes"); err == nil {
 		c.Related = append(c.Related, none.RestrictionsByName(migrate.Root(root), cmp.Or(given.Name, defaultName)))
 	}
@@ -43,25 +45,26 @@ func (h *Host) Export(ctx context.Context, c settings.Change, defaultName string
 	if err := state.CheckName(config.Name); err != nil {
 		return nil, fmt.Errorf("%w. Choose one with --name", err)
 	}
-	d, err := h.openModelAndTest(ctx, draft{Config: config}, wanted, history{}, false)
+	b := h.builder()
+	d, err := b.openModelAndTest(ctx, draft{Config: config}, wanted, history{}, false)
 	if err == nil {
-		err = h.applyExportPolicy(ctx, &d, wanted)
+		err = b.applyExportPolicy(ctx, &d, wanted)
 	}
 	if err := cmp.Or(err, d.NotLent); err != nil {
 		return nil, err
 	}
 	config = h.assemble(d, wanted.Settings)
 	h.Terminal.Printf("%s\n", strings.Join(describe.About(d.Model.Card(), d.Model, describe.LeftOut{Columns: config.Drop}), "\n"))
-	if note := privacy.RareLabels(config.Table, config.MinRows); note != "" {
-		h.Terminal.Say("Note: %s", note)
+	if rare := privacy.RareLabels(config.Table, config.MinRows); rare != "" {
+		h.Terminal.Show(note.Notice("%s", rare))
 	}
 	h.Terminal.Say("%s", config.LentFileDisclosure())
 	return config.Export(identity.Generate())
 }
 
 // savedNodes returns the user's nodes, the newest first.
-func (h *Host) savedNodes() []*settings.Last {
-	root, err := h.Machine.Folder("nodes")
+func savedNodes(m *machine.Machine) []*settings.Last {
+	root, err := m.Folder("nodes")
 	if err != nil {
 		return nil // without a home folder, there are none
 	}

@@ -9,6 +9,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/machine"
 	"caucus/cluster/state"
 	"caucus/internal/agent/resume"
 	"caucus/internal/settings"
@@ -18,17 +19,19 @@ import (
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/addon/hiddentest/split"
+	"caucus/node/note"
 )
 
 // AskTeam asks a team which column it predicts, and which training table it gives to members. It tries the join links in
 // turn, and returns the first that answers, or nil.
-func (h *Host) AskTeam(ctx context.Context, links []identity.Link) (_ *identity.Link, _ split.Offer, err error) {
-	for _, link := range cluster.ResponsiveFirst(ctx, h.Machine, links) {
-		for _, link := range node.LinkVariants(ctx, h.Machine, link) {
-			offer, problem := hiddentest.FetchOffer(ctx, h.Machine, link)
-			if err = cmp.Or(err, problem); problem == nil {
+func AskTeam(ctx context.Context, m *machine.Machine, links []identity.Link) (_ *identity.Link, _ split.Offer, err error) {
+	for _, link := range cluster.ResponsiveFirst(ctx, m, links) {
+		for _, link := range node.LinkVariants(ctx, m, link) {
+			offer, problem := hiddentest.FetchOffer(ctx, m, link)
+			if problem == nil {
 				return &link, offer, nil
 			}
+			err = cmp.Or(err, problem)
 		}
 	}
 	return nil, split.Offer{}, err
@@ -41,17 +44,17 @@ const (
 )
 
 // awaitOffer returns the team's offer and the link that gave it, or nil. Joining reports a failure later.
-func (h *Host) awaitOffer(ctx context.Context, config node.Config, model spec, takesTable bool) (*identity.Link, split.Offer) {
+func (b builder) awaitOffer(ctx context.Context, config node.Config, model spec, takesTable bool) (*identity.Link, split.Offer) {
 	timeout := newcomerTimeout
 	if resume.IsInTeamOf(config.Folder, model.Join) {
 		timeout = memberTimeout
 	}
-	slow := time.AfterFunc(memberTimeout+time.Second, func() { fmt.Fprintln(h.Terminal.Err, "Waiting for the team to answer ...") })
+	slow := time.AfterFunc(memberTimeout+time.Second, func() { fmt.Fprintln(b.stderr, "Waiting for the team to answer ...") })
 	defer slow.Stop()
 	ask := func(links []identity.Link) (*identity.Link, split.Offer) {
 		ctx, cancel := context.WithTimeout(ctx, timeout)
 		defer cancel()
-		link, offer, _ := h.AskTeam(ctx, links)
+		link, offer, _ := AskTeam(ctx, b.Machine, links)
 		return link, offer
 	}
 	if takesTable && len(config.Join) == 0 { // the table may have changed while this node was off
@@ -70,7 +73,7 @@ func (h *Host) awaitOffer(ctx context.Context, config node.Config, model spec, t
 
 // followTeam completes the model's settings by asking the team. A node without data or a model downloads the training table
 // that the team gives to members. A node with its own data finds out which column the team predicts.
-func (h *Host) followTeam(ctx context.Context, config node.Config, model *spec) (c hiddentest.Config, err error) {
+func (b builder) followTeam(ctx context.Context, config node.Config, model *spec) (c hiddentest.Config, err error) {
 	dir := config.Folder.Path(split.Dir)
 	c.Takes = model.Data == "" && !model.IsPretrained()
 	if !c.Takes && (model.Data == "" || model.Label != "" && model.As != "") {
@@ -79,7 +82,7 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *spec) 
 	isOutdated := func(link identity.Link) bool { return cluster.IsOutdated(config.Folder, link) } // it may be a removed member's
 	config.Join = slices.DeleteFunc(slices.Clone(config.Join), isOutdated)
 	start := time.Now()
-	link, offer := h.awaitOffer(ctx, config, *model, c.Takes)
+	link, offer := b.awaitOffer(ctx, config, *model, c.Takes)
 	if link == nil {
 		model.unanswered = time.Since(start)
 	}
@@ -107,14 +110,14 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *spec) 
 	isChosen := len(config.Join) > 0 && !offer.IsRelayed
 	keepsTable := c.Taken != nil && offer.Keeper != c.Taken.Keeper && !isChosen && teammateName(c.Taken.Keeper, config.Folder) != ""
 	if offer.Digest != "" && !keepsTable && (c.Taken == nil || c.Taken.Digest != offer.Digest) {
-		fmt.Fprintf(h.Terminal.Err, "Downloading the table of %s ...\n", terminal.Clean(offer.KeeperName)) // terminal only, not the web page
-		if t, err := hiddentest.FetchHandOut(ctx, h.Machine, *link); err == nil {
+		fmt.Fprintf(b.stderr, "Downloading the table of %s ...\n", terminal.Clean(offer.KeeperName))
+		if t, err := hiddentest.FetchHandOut(ctx, b.Machine, *link); err == nil {
 			if edits := t.EditsSince(c.Taken); edits != "" {
-				h.Terminal.Say("Note: %s has changed the table: %s", t.KeeperName, edits)
+				b.Show(note.Notice("%s has changed the table: %s", t.KeeperName, edits))
 			}
 			c.Taken = t
 		} else {
-			h.Terminal.Say("Note: downloading the table failed: %v. Your node retries once it runs", err)
+			b.Show(note.Notice("downloading the table failed: %v. Your node retries once it runs", err))
 		}
 	}
 	if c.Taken == nil {
@@ -123,7 +126,7 @@ func (h *Host) followTeam(ctx context.Context, config node.Config, model *spec) 
 	if model.Source(settings.Model) == settings.Implied && len(model.Params) == 0 {
 		model.Model = train.Auto
 	}
-	h.Terminal.Say("Training on the table that %s has handed out.", c.Taken.KeeperName)
+	b.Show(note.Status("Training on the table that %s has handed out.", c.Taken.KeeperName))
 	model.taken = c.Taken
 	return c, learnFrom(c.Taken, dir, model)
 }

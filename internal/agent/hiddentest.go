@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"caucus/cluster/state"
@@ -20,6 +19,7 @@ import (
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/addon/hiddentest/split"
+	"caucus/node/note"
 )
 
 // A history is what a node remembers of its last start, and of its competitions: the hidden tests that it has run, each with a
@@ -32,12 +32,12 @@ type history struct {
 }
 
 // readHistory reads the history from a state directory. A damaged competition file is an error only with --hand-out or --test.
-func (h *Host) readHistory(folder *state.Folder, model spec) (past history, err error) {
+func (b builder) readHistory(folder *state.Folder, model spec) (past history, err error) {
 	past.dir = folder.Path(split.Dir)
 	past.state, err = split.Load(folder, settings.Written(folder))
 	if !model.HandOut && model.Test == "" {
 		if err != nil {
-			h.Terminal.Say("Note: %v", err)
+			b.Show(note.Notice("%v", err))
 		}
 		return past, nil
 	}
@@ -52,7 +52,7 @@ func (h *Host) readHistory(folder *state.Folder, model spec) (past history, err 
 // openModelAndTest opens a node's model and, with --hand-out or --test, its hidden test. Set joins if the node is in a team
 // or about to join one. If the user must first confirm a change to the competition, the error is a
 // *split.ConfirmationError. The next step is applyExportPolicy.
-func (h *Host) openModelAndTest(ctx context.Context, d draft, model spec, past history, joins bool) (_ draft, err error) {
+func (b builder) openModelAndTest(ctx context.Context, d draft, model spec, past history, joins bool) (_ draft, err error) {
 	if err := checkNewContest(model); err != nil {
 		return d, err
 	}
@@ -61,19 +61,21 @@ func (h *Host) openModelAndTest(ctx context.Context, d draft, model spec, past h
 	var absent []string  // the names in --drop that it lacks
 	var hasUnits, hasPersons bool
 	if model.HandOut {
-		whole, err := h.openWhole(d.Config, model)
+		whole, err := b.openWhole(d.Config, model)
 		if err != nil {
 			return d, err
 		}
 		dropped = whole.Dropped
 		hasUnits = whole.Units != nil
 		hasPersons = whole.Persons != nil
-		if d.HiddenTest, err = h.handOut(ctx, whole, model, past.state, testSettings); err != nil {
+		if d.HiddenTest, err = b.handOut(ctx, whole, model, past.state, testSettings); err != nil {
 			return d, err
 		}
 		keepsSplit := past.settings.HandOut && model.Test == "" && !model.NewContest
 		if keepsSplit && hasPersons && model.Person != past.settings.Person {
-			h.Terminal.Say("Note: an existing hidden test keeps its rows, so it may split a person. A new competition would not (--new-contest)")
+			const text = "an existing hidden test keeps its rows, so it may split a person. " +
+				"A new competition would not (--new-contest)"
+			b.Show(note.Notice(text))
 		}
 		absent = whole.NotDropped
 		model.Spec = loader.Spec{Settings: model.Without(settings.Label, settings.As, settings.Sheet, settings.Drop), IsQuiet: true}
@@ -81,7 +83,7 @@ func (h *Host) openModelAndTest(ctx context.Context, d draft, model spec, past h
 			return d, err
 		}
 	}
-	if d.Model, d.Table, err = h.openWithFallback(ctx, model, joins); err != nil {
+	if d.Model, d.Table, err = b.openWithFallback(ctx, model, joins); err != nil {
 		return d, err
 	}
 	if state.Exists(model.Data) {
@@ -93,13 +95,15 @@ func (h *Host) openModelAndTest(ctx context.Context, d draft, model spec, past h
 		model.Drop = slices.Concat(d.Table.Dropped, d.Table.NotDropped)
 		lostPersons := hasPersons && d.Table.Persons == nil
 		if hasUnits && (d.Table.Units == nil || lostPersons) {
-			h.Terminal.Say("Note: without the dropped columns, cross-validation cannot keep related rows together, so its scores are too optimistic. Trust only the leaderboard")
+			const text = "without the dropped columns, cross-validation cannot keep related rows together, " +
+				"so its scores are too optimistic. Trust only the leaderboard"
+			b.Show(note.Notice(text))
 		}
 	}
-	if err := h.openMailed(ctx, &d, model); err != nil {
+	if err := b.openMailed(ctx, &d, model); err != nil {
 		return d, err
 	}
-	if err := h.restrict(&d, model); err != nil {
+	if err := b.restrict(&d, model); err != nil {
 		return d, err
 	}
 	d.addExtremes()
@@ -113,10 +117,10 @@ func (h *Host) openModelAndTest(ctx context.Context, d draft, model spec, past h
 	if err := checkNewContest(model); err != nil { // its test may have lapsed
 		return d, err
 	}
-	if err := h.addTest(ctx, &d, model, past.state, testSettings); err != nil {
+	if err := b.addTest(ctx, &d, model, past.state, testSettings); err != nil {
 		return d, err
 	}
-	err = h.addExportPolicy(ctx, &d, model, past)
+	err = b.addExportPolicy(ctx, &d, model, past)
 	return d, err
 }
 
@@ -128,7 +132,7 @@ func checkNewContest(model spec) error {
 }
 
 // addTest prepares the hidden test of d, if it has one, and updates the competition's state.
-func (h *Host) addTest(ctx context.Context, d *draft, model spec, old split.State, testSettings split.Settings) error {
+func (b builder) addTest(ctx context.Context, d *draft, model spec, old split.State, testSettings split.Settings) error {
 	test, err := openTest(ctx, d.HiddenTest, model, d.Model.Card())
 	if err != nil {
 		return err
@@ -138,7 +142,7 @@ func (h *Host) addTest(ctx context.Context, d *draft, model spec, old split.Stat
 		if !d.Here {
 			testSettings.Test = test
 		}
-		if d.HiddenTest, err = h.changeContest(old, testSettings, model); err != nil {
+		if d.HiddenTest, err = b.changeContest(old, testSettings, model); err != nil {
 			return err
 		}
 	}
@@ -152,7 +156,7 @@ var errHandOutHere = terminal.UsageError(
 	"a node cannot both hand out its table and keep all rows on this machine. %w", advice.HandOutOrHere)
 
 // openWhole checks that --hand-out fits the other flags, and reads the full table, before any test rows are split off.
-func (h *Host) openWhole(config node.Config, model spec) (*dataset.Dataset, error) {
+func (b builder) openWhole(config node.Config, model spec) (*dataset.Dataset, error) {
 	switch {
 	case config.Here:
 		return nil, errHandOutHere
@@ -162,16 +166,16 @@ func (h *Host) openWhole(config node.Config, model spec) (*dataset.Dataset, erro
 		return nil, terminal.UsageError("your model may have been trained on the rows that would be held out, so it needs unseen rows. %w", advice.ChooseTestFile)
 	}
 	model.Ignore = nil // --ignore concerns only this node's model, and must not change which rows are hidden
-	return h.Loader().OpenTable(model.Spec)
+	return b.OpenTable(model.Spec)
 }
 
 // handOut splits the table into the rows that members get and the hidden test.
-func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model spec, old split.State, testSettings split.Settings) (_ hiddentest.Config, err error) {
+func (b builder) handOut(ctx context.Context, whole *dataset.Dataset, model spec, old split.State, testSettings split.Settings) (_ hiddentest.Config, err error) {
 	if testSettings.Source, err = split.ReadSource(model.Data, model.Sheet, whole, model.Test); err != nil {
 		return hiddentest.Config{}, err
 	}
 	old, testSettings.FormerTarget = migrate.HiddenTest(old, whole, testSettings.Source)
-	testSettings.Others = h.otherTests(model)
+	testSettings.Others = b.otherTests(model)
 	testSettings.Dates = func() []float64 {
 		if newest, _, _ := whole.Newest(); newest == nil {
 			return nil
@@ -180,18 +184,18 @@ func (h *Host) handOut(ctx context.Context, whole *dataset.Dataset, model spec, 
 		if order := train.FindTimeOrder(ctx, whole); order != nil && order.FollowsDates {
 			return dates
 		}
-		trial, err := h.Loader().FitModel(ctx, whole, model.Settings, train.Options{})
+		trial, err := b.FitModel(ctx, whole, model.Settings, train.Options{})
 		if err != nil || trial.Card().Later == nil { // ignore err: fitting the real model will report it
 			return nil
 		}
 		return dates
 	}
-	return h.changeContest(old, testSettings, model)
+	return b.changeContest(old, testSettings, model)
 }
 
 // otherTests returns the hidden tests of the user's other nodes.
-func (h *Host) otherTests(model spec) (tests []split.OtherTest) {
-	for _, n := range h.exportNodes(model.last) {
+func (b builder) otherTests(model spec) (tests []split.OtherTest) {
+	for _, n := range exportNodes(b.Machine, model.last) {
 		contest, _ := split.Peek(n.Files) // that node reports a damaged file, in which no row can be recognised
 		if n.IsSelf || contest.IsEmpty() {
 			continue
@@ -206,7 +210,7 @@ func (h *Host) otherTests(model spec) (tests []split.OtherTest) {
 }
 
 // changeContest applies testSettings to the competition. If the user must confirm that first, it returns the question as an error.
-func (h *Host) changeContest(old split.State, testSettings split.Settings, model spec) (hiddentest.Config, error) {
+func (b builder) changeContest(old split.State, testSettings split.Settings, model spec) (hiddentest.Config, error) {
 	outcome, err := split.Change(old, testSettings)
 	if err != nil {
 		return hiddentest.Config{}, err
@@ -218,7 +222,8 @@ func (h *Host) changeContest(old split.State, testSettings split.Settings, model
 			return hiddentest.Config{}, err
 		}
 		if n := outcome.Impact.StillHidden; n > 0 && outcome.Impact.Confirmation() == nil {
-			h.Terminal.Say("Note: the %s of your earlier hidden test are still withheld. To hand them out, add --yes %s", ml.CountRows(n), question.Code)
+			const text = "the %s of your earlier hidden test are still withheld. To hand them out, add --yes %s"
+			b.Show(note.Notice(text, ml.CountRows(n), question.Code))
 		}
 	}
 	if question := outcome.Impact.Confirmation(); question != nil {
@@ -229,9 +234,9 @@ func (h *Host) changeContest(old split.State, testSettings split.Settings, model
 		if model.isPreview {
 			agreement = "the report assumes that you agree"
 		}
-		h.Terminal.Say("Note: %s to this: %s", agreement, question.Text)
+		b.Show(note.Notice("%s to this: %s", agreement, question.Text))
 	}
-	h.Terminal.Notes(outcome.Impact.Notes())
+	b.Show(note.Warnings(outcome.Impact.Notes()...)...)
 	return hiddentest.Config{State: outcome.State, Offered: outcome.Offered, Test: outcome.Hidden, Edits: outcome.Impact.Edits}, nil
 }
 
@@ -265,33 +270,4 @@ func checkTestSize(test *split.Test, groups int) error {
 	const text = "the test set cannot be used: it has only %s, so the leaderboard would reveal their labels. " +
 		"It needs at least %d"
 	return fmt.Errorf(text, ml.CountRows(test.Len()), minRows)
-}
-
-// showContest tells the owner of a hidden test which rows leave the machine.
-func (h *Host) showContest(c hiddentest.Config, here bool) {
-	if c.Test == nil {
-		return
-	}
-	if c.Offered != nil {
-		h.Terminal.Say("Note: rows leave this machine. Anyone with your join link gets %s of your table, with their labels", ml.CountRows(c.Offered.Rows))
-		h.Terminal.Say("Note: they get these columns, including any that your model does not use: %s. %s",
-			strings.Join(c.Offered.Columns[:min(50, len(c.Offered.Columns))], ", "), advice.WithholdColumn)
-	}
-	switch n := ml.CountRows(c.Test.Len()); {
-	case c.Test.IsHidden:
-		h.Terminal.Say("Note: the other %s are the hidden test. Members get them with the same columns, but without their labels", n)
-	case here:
-		h.Terminal.Say("Note: the %s of your test set stay here, so only your model and lent models are scored", n)
-	default:
-		h.Terminal.Say("Note: each member gets the %s of your test set, without their labels", n)
-	}
-	switch t := c.Offered; {
-	case t == nil || c.Test.IsHidden && t.Withheld == 0:
-	case c.Test.IsHidden:
-		h.Terminal.Say("Note: members also don't get %s from an earlier test, or in the same group as a hidden row", ml.CountRows(t.Withheld))
-	case t.Withheld == 0:
-		h.Terminal.Say("Note: no test row was found in your table. If it has any, remove them: members would get their labels")
-	default:
-		h.Terminal.Say("Note: %s of your table match test rows, and are withheld. Edited rows may go undetected", ml.CountRows(t.Withheld))
-	}
 }

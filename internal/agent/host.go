@@ -5,10 +5,10 @@
 //	                        ├─> settings.Change ─> resume.Decide ─> makePlan ──> node.Start ──> the screen
 //	PATCH /settings ────────┘                                       trains the model
 //
-// serve.go selects the node, runner.go starts it, and change.go and reuse.go replace it. Package loader opens its
-// model, hiddentest.go opens its test, and assemble.go puts them together. policy.go decides which copy of
-// the model may leave. screen.go prints what happens meanwhile, and page.go converts settings for the web UI.
-// child.go runs a notebook's node, and demo.go runs "caucus up". service.go replaces the console with a log.
+// serve.go selects the node, runner.go starts it, and change.go and reuse.go replace it. A builder makes its draft:
+// package loader opens the model, hiddentest.go opens the test, and policy.go decides which copy of the model may leave.
+// assemble.go puts them together. screen.go prints what happens meanwhile, and page.go converts settings for the web
+// UI. child.go runs a notebook's node, and demo.go runs "caucus up". service.go replaces the console with a log.
 package agent
 
 import (
@@ -41,11 +41,12 @@ type Host struct {
 	isChild      bool   // a parent process, such as a notebook, has started the node
 }
 
-// Loader returns the loader for this host's models and tables.
+// Loader returns a loader of models and tables that reports to the terminal.
 func (h *Host) Loader() loader.Loader {
 	return loader.Loader{
 		Machine:     h.Machine,
-		Terminal:    h.Terminal,
+		Show:        h.Terminal.Show,
+		Progress:    h.Terminal.Progress,
 		OwnsProcess: h.OwnsProcess,
 		IsChild:     h.isChild,
 		IsClicked:   h.OpenPage != nil,

@@ -13,6 +13,7 @@ import (
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/node"
+	"caucus/node/note"
 )
 
 // A join is saved before its first attempt, together with its settings, and apart from those that the node had before. It
@@ -93,6 +94,6 @@ func (h *runner) settleJoin() {
 	}
 	h.plan.Record.Joining = nil
 	if err := h.plan.Record.Write(h.folder); err != nil {
-		h.Terminal.Say("Note: saving the settings failed: %v", err)
+		h.Terminal.Show(note.Notice("saving the settings failed: %v", err))
 	}
 }

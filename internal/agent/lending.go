@@ -8,14 +8,16 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/machine"
 	"caucus/cluster/state"
 	"caucus/internal/agent/loader"
 	"caucus/node"
 	"caucus/node/addon/lend"
+	"caucus/node/note"
 )
 
 // openMailed reads the teammates' model files that --with names.
-func (h *Host) openMailed(ctx context.Context, d *draft, wanted spec) error {
+func (b builder) openMailed(ctx context.Context, d *draft, wanted spec) error {
 	for _, path := range wanted.With {
 		file, err := loader.ReadMail(path)
 		if err != nil {
@@ -30,14 +32,14 @@ func (h *Host) openMailed(ctx context.Context, d *draft, wanted spec) error {
 		if err := lend.CheckMailedLimits(d.Mailed); err != nil {
 			return fmt.Errorf("%w. Omit %s", err, filepath.Base(path))
 		}
-		if note := file.Note(); note != "" {
-			d.notes = append(d.notes, note)
+		if text := file.Note(); text != "" {
+			d.warnings = append(d.warnings, note.Warning("%s", text))
 		}
 	}
-	if h.mayLeaveCopy(ctx, d.Folder, d.Join) {
-		d.notes = append(d.notes, "this join link may lead to another team. "+copyStays)
+	if mayLeaveCopy(ctx, b.Machine, d.Folder, d.Join) {
+		d.warnings = append(d.warnings, note.Warning("this join link may lead to another team. %s", copyStays))
 	}
-	h.Terminal.Notes(d.notes)
+	b.Show(d.warnings...)
 	return nil
 }
 
@@ -45,9 +47,9 @@ const copyStays = "If your old team still has your lent model, it keeps voting t
 
 // mayLeaveCopy reports whether joining links may move the node to another team, while its old team still has a lent copy of
 // its model. folder may be nil.
-func (h *Host) mayLeaveCopy(ctx context.Context, folder *state.Folder, links []identity.Link) bool {
+func mayLeaveCopy(ctx context.Context, m *machine.Machine, folder *state.Folder, links []identity.Link) bool {
 	isForeign := func(link identity.Link) bool {
-		token := node.LinkVariants(ctx, h.Machine, link)[0].Token
+		token := node.LinkVariants(ctx, m, link)[0].Token
 		return token != nil && !cluster.HasHadToken(folder, *token)
 	}
 	return folder != nil && lend.HasLent(folder) && cluster.HasMembers(folder) && slices.ContainsFunc(links, isForeign)

@@ -19,11 +19,12 @@ import (
 	"caucus/ml/tablefile"
 	"caucus/node/input"
 	"caucus/node/model/lentpredictions"
+	"caucus/node/note"
 )
 
 // lentPredictions returns an answers file with the model's predictions for the notebook's rows, or for those of --answers.
 // It sets d.NotLent if that file has changed while the node ran.
-func (h *Host) lentPredictions(ctx context.Context, d *draft, wanted spec) ([]byte, error) {
+func (b builder) lentPredictions(ctx context.Context, d *draft, wanted spec) ([]byte, error) {
 	if running := wanted.running; running != nil {
 		if running.config.LentFile != nil && running.config.MinRows == d.MinRows {
 			d.RowIDs = running.config.RowIDs
@@ -36,13 +37,13 @@ func (h *Host) lentPredictions(ctx context.Context, d *draft, wanted spec) ([]by
 		}
 	}
 	if d.parent.lentCount > 0 {
-		file, err := h.predictRows(ctx, d, d.parent.lentCount, parentID, d.parent.lentBatches(d.Model.Card()))
+		file, err := b.predictRows(ctx, d, d.parent.lentCount, parentID, d.parent.lentBatches(d.Model.Card()))
 		if err != nil {
 			return nil, fmt.Errorf("cannot lend your predictions: %w", err)
 		}
 		return file, nil
 	}
-	file, err := h.predictFile(ctx, d, wanted.Answers, wanted.ID)
+	file, err := b.predictFile(ctx, d, wanted.Answers, wanted.ID)
 	if err != nil {
 		return nil, fmt.Errorf("cannot lend your predictions for %s: %w", filepath.Base(wanted.Answers), err)
 	}
@@ -51,7 +52,7 @@ func (h *Host) lentPredictions(ctx context.Context, d *draft, wanted spec) ([]by
 
 // predictRows returns an answers file for the rows that next returns until io.EOF. rows is their total number. With
 // d.RowIDs, they must have the column id.
-func (h *Host) predictRows(ctx context.Context, d *draft, rows int, id string, next func() (input.Rows, error)) ([]byte, error) {
+func (b builder) predictRows(ctx context.Context, d *draft, rows int, id string, next func() (input.Rows, error)) ([]byte, error) {
 	card := d.RedactedCard()
 	if err := lentpredictions.Check(card, rows); err != nil {
 		return nil, err
@@ -62,7 +63,7 @@ func (h *Host) predictRows(ctx context.Context, d *draft, rows int, id string, n
 			return nil, err
 		}
 	}
-	progress := h.Terminal.Progress("answering")
+	progress := b.Progress("answering")
 	for asked, err := next(); err != io.EOF; asked, err = next() {
 		if err == nil {
 			err = w.Add(ctx, asked)
@@ -73,12 +74,14 @@ func (h *Host) predictRows(ctx context.Context, d *draft, rows int, id string, n
 		progress(float64(w.Len()) / float64(rows))
 	}
 	if warning := w.Warning(); warning != "" {
-		h.note(d, warning)
+		b.warn(d, note.Warning("%s", warning))
 	}
 	if d.RowIDs != nil {
 		d.RowIDs.Lent = w.Association()
 		if unusable := w.CountWithoutID(); unusable > 0 {
-			h.note(d, fmt.Sprintf("%s is missing or repeated in %d of the lent rows. They are matched only by their feature values", d.RowIDs.Column, unusable))
+			const text = "%s is missing or repeated in %d of the lent rows. " +
+				"They are matched only by their feature values"
+			b.warn(d, note.Warning(text, d.RowIDs.Column, unusable))
 		}
 	}
 	w.AddCentroids(ctx, d.groups(d.MinRows))
@@ -87,7 +90,7 @@ func (h *Host) predictRows(ctx context.Context, d *draft, rows int, id string, n
 
 // predictFile returns the model's predictions for the file of --answers. It parses the file as "caucus consensus FILE" does,
 // so that a teammate who asks about the same file gets identical rows, and finds their predictions.
-func (h *Host) predictFile(ctx context.Context, d *draft, path, id string) ([]byte, error) {
+func (b builder) predictFile(ctx context.Context, d *draft, path, id string) ([]byte, error) {
 	card := d.RedactedCard()
 	if err := lentpredictions.Check(card, 1); err != nil {
 		return nil, err
@@ -114,8 +117,8 @@ func (h *Host) predictFile(ctx context.Context, d *draft, path, id string) ([]by
 	if err := asked.CheckKeyFeatures(); err != nil {
 		return nil, err
 	}
-	h.note(d, slices.Concat(reader.Notes(), asked.Notes, asked.MissingNotes())...)
-	return h.predictRows(ctx, d, rows, id, func() (input.Rows, error) {
+	b.warn(d, note.Warnings(slices.Concat(reader.Notes(), asked.Notes, asked.MissingNotes())...)...)
+	return b.predictRows(ctx, d, rows, id, func() (input.Rows, error) {
 		chunk, err := asked.Next()
 		if err != nil {
 			return input.Rows{}, err

@@ -16,7 +16,6 @@ import (
 	"caucus/internal/terminal/describe"
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/note"
 )
 
 // switches has the web UI's explanation of each switch: which data leaves the machine when it is on.
@@ -110,7 +109,7 @@ func checkJoin(to api.Settings, name string) error {
 // setPlan records p as the node's current model and configuration, and builds the reply of GET /settings from it.
 func (h *runner) setPlan(p *plan) {
 	c := p.config
-	noted := api.NewNoted(append(note.Warnings(p.printed...), p.hints...))
+	noted := api.NewNoted(p.pageNotes())
 	shown := &api.Setup{
 		Settings:     p.shownSettings(),
 		Values:       p.values(),
@@ -124,7 +123,7 @@ func (h *runner) setPlan(p *plan) {
 		Kinds:        describe.Kinds(),
 		Switches:     p.switchTexts(),
 		LendsAnswers: p.Settings.Answers != "",
-		Advice:       append(describe.Advice(c.Model, p.leftOut()), p.advice...),
+		Advice:       append(describe.Advice(c.Model, p.leftOut()), p.notes.Advice()...),
 		TableEdits:   c.HiddenTest.Edits,
 		NotDropped:   p.notDropped(),
 		Model:        ownModel(c.Model.Card()),

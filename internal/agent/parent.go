@@ -20,6 +20,7 @@ import (
 	"caucus/ml/tablefile"
 	"caucus/node/export"
 	"caucus/node/input"
+	"caucus/node/note"
 	"caucus/node/scoring/heldout"
 	"caucus/node/scoring/sample"
 )
@@ -130,14 +131,14 @@ func (p fromParent) table(card ml.Card, drop []string, person string) (*dataset.
 }
 
 // addParentTable makes the parent's training data the table of d, without the dropped columns.
-func (h *Host) addParentTable(d *draft, drop []string, person string) {
+func (b builder) addParentTable(d *draft, drop []string, person string) {
 	if d.parent.answers == nil {
 		return
 	}
 	var err error
 	dropped := export.Model{Model: d.Model, Table: d.Table}.DroppedFeatures(drop)
 	if d.Table, err = d.parent.table(d.Model.Card(), dropped, person); err != nil {
-		h.Terminal.Say("Note: the team cannot be evaluated on your rows: %v", err)
+		b.Show(note.Notice("the team cannot be evaluated on your rows: %v", err))
 		return
 	}
 	if d.parent.persons != nil {

@@ -11,11 +11,12 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/rowmatch"
 	"caucus/ml/table"
+	"caucus/node/note"
 	"caucus/node/privacy"
 )
 
 // checkStatedPersons withholds all centroids and categories if the rows lack the column of --person.
-func (h *Host) checkStatedPersons(d *draft, wanted spec) error {
+func (b builder) checkStatedPersons(d *draft, wanted spec) error {
 	isStated := wanted.Person != "" && !dataset.IsNoPersons(wanted.Person)
 	isFound := d.parent.persons != nil || d.Table != nil && d.Table.StatesPersons
 	isOwnFile := wanted.HasTable() && !wanted.IsForeign
@@ -27,8 +28,9 @@ func (h *Host) checkStatedPersons(d *draft, wanted spec) error {
 		d.lacksPersons = true
 		const text = "no centroids leave, and no categories, since your rows lack the stated persons: %s. " +
 			"Scores may be optimistic, as a person's rows can be in several folds. %v"
-		h.note(d, fmt.Sprintf(text, wanted.Person, advice.ChoosePerson))
-		h.Terminal.Advised([]advice.Advice{advice.ChoosePerson})
+		warning := note.Warning(text, wanted.Person, advice.ChoosePerson)
+		warning.Advice = []advice.Advice{advice.ChoosePerson}
+		b.warn(d, warning)
 	}
 	return nil
 }
@@ -56,7 +58,7 @@ func checkOneHot(card ml.Card, wanted spec) error {
 
 // protectPersons makes the model card count each person, and the copies of a row, once. It also finds the features that
 // identify persons, which a model that was trained elsewhere may have.
-func (h *Host) protectPersons(d *draft, wanted spec) {
+func (b builder) protectPersons(d *draft, wanted spec) {
 	card := d.Model.Card()
 	var identifying []string
 	hasPersons := d.parent.persons != nil
@@ -93,7 +95,7 @@ func (h *Host) protectPersons(d *draft, wanted spec) {
 	isNoted := d.parent.rows == nil && t != nil && t.Persons != nil // by the table
 	if !isStated && !isNoted && d.Persons.Features != nil {
 		const text = "%s seems to identify persons, so it is blank in the requests of guests, and of teammates who cannot prove to know their targets. %v"
-		h.note(d, fmt.Sprintf(text, phrase.Names(d.Persons.Features), advice.DenyPersons))
+		b.warn(d, note.Warning(text, phrase.Names(d.Persons.Features), advice.DenyPersons))
 	}
 }
 

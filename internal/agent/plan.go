@@ -3,14 +3,11 @@ package agent
 import (
 	"cmp"
 	"context"
-	"strings"
+	"slices"
 
-	"caucus/internal/advice"
 	"caucus/internal/agent/loader"
 	"caucus/internal/agent/resume"
-	"caucus/internal/plain"
 	"caucus/internal/settings"
-	"caucus/internal/terminal"
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/note"
@@ -22,10 +19,8 @@ type plan struct {
 	config node.Config
 	label  string // the column to predict, as its file spells it; may be empty
 
-	printed  []string        // the messages printed while the plan was made
-	hints    note.List       // its hints, printed or not
-	advice   []advice.Advice // the advice in them
-	warnings []string        // see draft.notes
+	notes    note.List // all that was shown while the plan was made, for the web UI
+	warnings note.List // for a notebook; see draft.warnings
 
 	loaded   loaded
 	isReused bool // loaded comes from the plan before this one
@@ -37,19 +32,13 @@ type plan struct {
 type loaded struct {
 	draft   draft
 	digests loader.Digests
-	printed []string
-	hints   note.List
-	advice  []advice.Advice
+	notes   note.List // those of plan.notes that came from loading
 }
 
-// keep records a note for the web UI, without the paths that strip removes.
-func (p *plan) keep(n note.Note, strip func(string) string) {
-	n.Text = strip(plain.Line(n.Text))
-	if n.Severity == note.IsHint {
-		p.hints = append(p.hints, n)
-	} else {
-		p.printed = append(p.printed, n.String())
-	}
+// pageNotes returns the notes in the web UI's order: the hints come last.
+func (p *plan) pageNotes() note.List {
+	bySeverity := func(a, b note.Note) int { return cmp.Compare(a.Severity, b.Severity) }
+	return slices.SortedStableFunc(slices.Values(p.notes), bySeverity)
 }
 
 // mayLapse reports whether the node follows links while it has a consent for the team that it is in.
@@ -81,32 +70,34 @@ func (h *runner) configOf(d resume.Decision) (node.Config, error) {
 	return config, err
 }
 
-// newPlan returns an empty plan, and a copy of the Host that also records its messages there, for the web UI.
-func (h *runner) newPlan(d resume.Decision) (*plan, *Host) {
-	p := &plan{Decision: d, printed: []string{}}
-	recording := *h.Host
-	recording.Terminal = h.Terminal.With(terminal.Listener{
-		Progress: h.setProgress,
-		Printed:  func(text string) { p.printed = append(p.printed, h.files.StripDir(strings.TrimPrefix(text, "Note: "))) },
-		Noted:    func(n note.Note) { p.keep(n, h.files.StripDir) },
-		Advised:  func(contained []advice.Advice) { p.advice = append(p.advice, contained...) },
-	})
-	recording.Terminal.Notes(d.Notes)
-	return p, &recording
+// newPlan returns an empty plan, and a builder whose notes go both to the terminal and into that plan.
+func (h *runner) newPlan(d resume.Decision) (*plan, builder) {
+	p := &plan{Decision: d}
+	b := h.builder()
+	b.Progress = h.beginStep
+	b.Show = func(notes ...note.Note) {
+		h.Terminal.Show(notes...)
+		for _, n := range notes {
+			n.Text = h.files.StripDir(n.Style.Clean(n.Text))
+			p.notes = append(p.notes, n)
+		}
+	}
+	b.Show(note.Warnings(d.Notes...)...)
+	return p, b
 }
 
 // makePlan loads or trains the model, and prepares the node's configuration. digests are those of its files.
 func (h *runner) makePlan(ctx context.Context, d resume.Decision, digests loader.Digests) (*plan, error) {
 	d = h.checkHandOutTask(d)
-	p, out := h.newPlan(d)
-	aboutSettings := len(p.printed)
+	p, b := h.newPlan(d)
+	aboutSettings := len(p.notes)
 	config, err := h.configOf(d)
 	if err != nil {
 		return nil, err
 	}
 	wanted := specOf(d)
 	wanted.last = d.Last
-	own, err := out.openDraft(ctx, config, wanted, h.parent)
+	own, err := b.openDraft(ctx, config, wanted, h.parent)
 	if err != nil {
 		return nil, err
 	}
@@ -115,15 +106,15 @@ func (h *runner) makePlan(ctx context.Context, d resume.Decision, digests loader
 		rest.Notes = append(rest.Notes, notes...)
 		return h.makePlan(ctx, rest, digests)
 	}
-	p.loaded = loaded{draft: own, digests: digests, printed: p.printed[aboutSettings:], hints: p.hints, advice: p.advice}
-	return p, h.finishPlan(ctx, p, out, own, wanted)
+	p.loaded = loaded{draft: own, digests: digests, notes: p.notes[aboutSettings:]}
+	return p, h.finishPlan(ctx, p, b, own, wanted)
 }
 
-// finishPlan derives what teammates get from a loaded model. out is the Host from newPlan.
-func (h *runner) finishPlan(ctx context.Context, p *plan, out *Host, own draft, wanted spec) error {
+// finishPlan derives what teammates get from a loaded model. p and b come from newPlan.
+func (h *runner) finishPlan(ctx context.Context, p *plan, b builder, own draft, wanted spec) error {
 	task := settings.TaskOf(own.Model.Card())
 	d, lapsed := withoutOtherTasks(p.Decision, task)
-	out.Terminal.Notes(lapsed)
+	b.Show(note.Warnings(lapsed...)...)
 	p.Decision = d
 	p.Record = d.Record.WithScopes(d.Record.Scopes().ForTask(task))
 	wanted.Lend = d.Settings.Lend
@@ -132,12 +123,12 @@ func (h *runner) finishPlan(ctx context.Context, p *plan, out *Host, own draft, 
 	if len(d.Settings.Join) > 0 && settings.ReadBeforeJoin(h.folder).Task.Differs(task) { // the file was overwritten
 		own.AvoidsOldTeam = true
 	}
-	if err := out.applyExportPolicy(ctx, &own, wanted); err != nil {
+	if err := b.applyExportPolicy(ctx, &own, wanted); err != nil {
 		return err
 	}
-	out.note(&own, own.fewCentroidsNote(wanted.Groups)...)
+	b.warn(&own, own.fewCentroidsNote(wanted.Groups)...)
 	if test := own.HiddenTest.Test; test != nil {
-		out.Terminal.Notes(test.Notes)
+		b.Show(note.Warnings(test.Notes...)...)
 	}
 	p.config = h.assemble(own, p.Settings)
 	p.Record = p.Record.WithScopes(p.Record.Scopes().ForColumns(p.config.SentColumns()))
@@ -149,7 +140,7 @@ func (h *runner) finishPlan(ctx context.Context, p *plan, out *Host, own draft, 
 	if own.Table != nil {
 		p.label = own.Table.AnswerName
 	}
-	p.warnings = own.notes
-	h.owner.complete(p, out)
+	p.warnings = own.warnings
+	h.owner.complete(p, b.Show)
 	return nil
 }

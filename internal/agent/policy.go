@@ -6,17 +6,19 @@ import (
 	"fmt"
 	"path/filepath"
 
+	"caucus/cluster/machine"
 	"caucus/internal/advice"
 	"caucus/internal/settings"
 	"caucus/ml"
 	"caucus/node/export"
 	"caucus/node/model/lent"
+	"caucus/node/note"
 )
 
 // addExportPolicy sets d.Policy. The error is a *split.ConfirmationError if the node must not start before the
 // user has answered.
-func (h *Host) addExportPolicy(ctx context.Context, d *draft, wanted spec, past history) (err error) {
-	d.request = h.exportRequest(d, wanted, past)
+func (b builder) addExportPolicy(ctx context.Context, d *draft, wanted spec, past history) (err error) {
+	d.request = b.exportRequest(d, wanted, past)
 	d.Policy, err = export.NewPolicy(ctx, d.request)
 	d.HiddenTest.State = d.request.Test.State
 	return err
@@ -25,25 +27,25 @@ func (h *Host) addExportPolicy(ctx context.Context, d *draft, wanted spec, past 
 // applyExportPolicy makes the copy that the settings ask for (d.LentFile), and the row ids that go with it, and
 // decides whether rows may be sent. Every copy of the user's model is made here, for the terminal, the web UI and
 // notebooks alike. If d.Policy refuses it, d.NotLent says why.
-func (h *Host) applyExportPolicy(ctx context.Context, d *draft, wanted spec) error {
+func (b builder) applyExportPolicy(ctx context.Context, d *draft, wanted spec) error {
 	d.MinRows = wanted.Groups
 	d.Policy = d.Policy.WithGroups(d.Model, wanted.StatedMinRows())
-	if err := h.addRowIDs(d, wanted); err != nil {
+	if err := b.addRowIDs(d, wanted); err != nil {
 		return err
 	}
-	if err := h.applySendRows(ctx, d, wanted); err != nil {
+	if err := b.applySendRows(ctx, d, wanted); err != nil {
 		return err
 	}
-	if err := h.makeCopy(ctx, d, wanted); err != nil || d.LentFile == nil {
+	if err := b.makeCopy(ctx, d, wanted); err != nil || d.LentFile == nil {
 		return err
 	}
-	h.note(d, d.request.ColumnWarnings(wanted.Groups)...)
-	h.note(d, d.Policy.Warnings()...)
+	b.warn(d, note.Warnings(d.request.ColumnWarnings(wanted.Groups)...)...)
+	b.warn(d, note.Warnings(d.Policy.Warnings()...)...)
 	return nil
 }
 
 // exportRequest describes d to package export, which cannot import the settings.
-func (h *Host) exportRequest(d *draft, wanted spec, past history) *export.Request {
+func (b builder) exportRequest(d *draft, wanted spec, past history) *export.Request {
 	test := export.OwnTest{Config: d.HiddenTest, WasHandedOut: past.state.HandsOut}
 	if !d.Here {
 		test.File = wanted.Test
@@ -66,15 +68,15 @@ func (h *Host) exportRequest(d *draft, wanted spec, past history) *export.Reques
 		Test:       test,
 		Drop:       wanted.Drop,
 		Lend:       wanted.Lend,
-		Nodes:      func() []export.Node { return h.exportNodes(wanted.last) },
+		Nodes:      func() []export.Node { return exportNodes(b.Machine, wanted.last) },
 		IsSameFile: settings.IsSameFile,
-		Note:       func(text string) { h.note(d, text) },
+		Note:       func(text string) { b.warn(d, note.Warning("%s", text)) },
 	}
 }
 
 // exportNodes returns the user's saved nodes, and last own, which may be nil.
-func (h *Host) exportNodes(own *settings.Last) (nodes []export.Node) {
-	for _, l := range h.savedNodes() {
+func exportNodes(m *machine.Machine, own *settings.Last) (nodes []export.Node) {
+	for _, l := range savedNodes(m) {
 		if own == nil || own.Path != l.Path {
 			nodes = append(nodes, exportNode(l))
 		}
@@ -105,7 +107,7 @@ func exportNode(l *settings.Last) export.Node {
 }
 
 // makeCopy sets d.LentFile to the model or its predictions, if d.Policy allows that.
-func (h *Host) makeCopy(ctx context.Context, d *draft, wanted spec) (err error) {
+func (b builder) makeCopy(ctx context.Context, d *draft, wanted spec) (err error) {
 	running := wanted.running
 	lendsModel := wanted.Answers == "" && d.parent.lentCount == 0
 	keepsCopy := running != nil && (running.Settings.StatedMinRows() == wanted.StatedMinRows() || !ml.IsBuiltIn(d.Model))
@@ -121,7 +123,7 @@ func (h *Host) makeCopy(ctx context.Context, d *draft, wanted spec) (err error) 
 	default:
 		d.NotLent = cmp.Or(export.CheckGuessing(d.Switches, wanted.AllowGuessing), d.Policy.CheckPredictions())
 		if d.NotLent == nil {
-			d.LentFile, err = h.lentPredictions(ctx, d, wanted)
+			d.LentFile, err = b.lentPredictions(ctx, d, wanted)
 		}
 	}
 	return err

@@ -40,8 +40,8 @@ func (h *Host) Preview(ctx context.Context, c settings.Change) (sheet api.Sheet,
 			return sheet, refuseSettings(typed, file.Name)
 		}
 	}
-	request := settings.Request{Given: typed, TaskOf: resume.TaskReader(h.Terminal, loader.LoadModel)}
-	nodes := h.savedNodes()
+	request := settings.Request{Given: typed, TaskOf: resume.TaskReader(h.Loader())}
+	nodes := savedNodes(h.Machine)
 	last := settings.Choose(nodes, request)
 	isSaved := last != nil && !request.OtherTask(last)
 	if wanted.HandOut {
@@ -57,9 +57,10 @@ func (h *Host) Preview(ctx context.Context, c settings.Change) (sheet api.Sheet,
 	defer os.RemoveAll(past.dir)
 	wanted.isPreview = true
 	wanted.Yes = settings.YesToAll // report the most that could leave
-	own, err := h.openModelAndTest(ctx, draft{Config: config}, wanted, past, false)
+	b := h.builder()
+	own, err := b.openModelAndTest(ctx, draft{Config: config}, wanted, past, false)
 	if err == nil {
-		err = h.applyExportPolicy(ctx, &own, wanted)
+		err = b.applyExportPolicy(ctx, &own, wanted)
 	}
 	if err != nil {
 		return sheet, err

@@ -12,12 +12,13 @@ import (
 	"caucus/internal/settings"
 	"caucus/ml"
 	"caucus/node/input"
+	"caucus/node/note"
 	"caucus/node/privacy"
 )
 
 // restrict applies --drop and --person to a model and its rows, as far as reading the table has not. It says which of
 // their columns are missing.
-func (h *Host) restrict(d *draft, wanted spec) error {
+func (b builder) restrict(d *draft, wanted spec) error {
 	card := d.Model.Card()
 	if d.parent.person != wanted.Person {
 		d.parent.persons = d.parent.personsIn(card, wanted.Person)
@@ -25,25 +26,25 @@ func (h *Host) restrict(d *draft, wanted spec) error {
 	isOwnFile := wanted.HasTable() && !wanted.IsForeign // Iris and a handed-out table are no secret
 	if d.Table != nil && d.Table.NotDropped != nil && (isOwnFile || wanted.HandOut) {
 		const text = "your table has no column %s to drop. If it has another name here, drop that too"
-		h.note(d, fmt.Sprintf(text, phrase.Names(d.Table.NotDropped)))
+		b.warn(d, note.Warning(text, phrase.Names(d.Table.NotDropped)))
 	}
-	if err := h.checkDropWithoutTable(d, wanted); err != nil {
+	if err := b.checkDropWithoutTable(d, wanted); err != nil {
 		return err
 	}
-	h.addParentTable(d, wanted.Drop, wanted.Person)
-	if err := h.checkStatedPersons(d, wanted); err != nil {
+	b.addParentTable(d, wanted.Drop, wanted.Person)
+	if err := b.checkStatedPersons(d, wanted); err != nil {
 		return err
 	}
 	if err := checkOneHot(card, wanted); err != nil {
 		return err
 	}
-	h.protectPersons(d, wanted)
+	b.protectPersons(d, wanted)
 	return nil
 }
 
 // checkDropWithoutTable compares --drop with the model's features, if there is no file to check it. A name that is no
 // feature may be meant for labelled rows. So it is an error only if a running node is given a likely typo.
-func (h *Host) checkDropWithoutTable(d *draft, wanted spec) error {
+func (b builder) checkDropWithoutTable(d *draft, wanted spec) error {
 	card := d.Model.Card()
 	absent := absentFeatures(card, wanted.Settings)
 	if d.Table != nil || len(absent) == 0 {
@@ -51,7 +52,7 @@ func (h *Host) checkDropWithoutTable(d *draft, wanted spec) error {
 	}
 	if d.parent.rows != nil && card.Find("feature0") >= 0 {
 		const text = "X has no column names, so %s may be among the features that teammates see. Name them with columns="
-		h.note(d, fmt.Sprintf(text, phrase.Names(wanted.Drop)))
+		b.warn(d, note.Warning(text, phrase.Names(wanted.Drop)))
 		return nil
 	}
 	kept := slices.DeleteFunc(ml.Names(card.Columns), wanted.Drops)
@@ -62,9 +63,9 @@ func (h *Host) checkDropWithoutTable(d *draft, wanted spec) error {
 			return fmt.Errorf(text, name, like)
 		}
 	}
-	if h.isChild {
+	if b.IsChild {
 		const text = "the model has no feature %s to drop. If it has another name here, drop that too"
-		h.note(d, fmt.Sprintf(text, phrase.Names(absent)))
+		b.warn(d, note.Warning(text, phrase.Names(absent)))
 	}
 	return nil
 }

@@ -55,19 +55,17 @@ func (h *runner) reusePlan(ctx context.Context, d resume.Decision) (*plan, error
 		p.isReused = true
 		return &p, nil
 	}
-	p, out := h.newPlan(d)
+	p, b := h.newPlan(d)
 	p.isReused = true
 	p.loaded = h.plan.loaded
-	p.printed = append(p.printed, p.loaded.printed...)
-	p.hints = append(p.hints, p.loaded.hints...)
-	p.advice = append(p.advice, p.loaded.advice...)
+	p.notes = append(p.notes, p.loaded.notes...)
 
 	own := p.loaded.draft
 	own.Config = reweighted(own.Config, config)
 	own.Switches = config.Switches
 	own.AvoidsOldTeam = config.AvoidsOldTeam
 	own.HiddenTest.Edits = ""
-	own.notes = slices.Clone(own.notes)
+	own.warnings = slices.Clone(own.warnings)
 	wanted := specOf(d)
 	wanted.last = d.Last
 	wanted.running = h.plan
@@ -77,5 +75,5 @@ func (h *runner) reusePlan(ctx context.Context, d resume.Decision) (*plan, error
 	if err := checkTestSize(own.HiddenTest.Test, wanted.Groups); err != nil {
 		return nil, err
 	}
-	return p, h.finishPlan(ctx, p, out, own, wanted)
+	return p, h.finishPlan(ctx, p, b, own, wanted)
 }

@@ -8,6 +8,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/table"
 	"caucus/node/export"
+	"caucus/node/note"
 	"caucus/node/privacy"
 	"caucus/node/team"
 )
@@ -35,23 +36,23 @@ func checkID(d *draft, wanted spec) error {
 }
 
 // addRowIDs sets d.RowIDs if --id applies.
-func (h *Host) addRowIDs(d *draft, wanted spec) error {
+func (b builder) addRowIDs(d *draft, wanted spec) error {
 	column := wanted.ID
 	if column == "" {
 		return nil
 	}
 	if export.CheckGuessing(d.Switches, wanted.AllowGuessing) != nil {
-		h.note(d, idNeedsConsent)
+		b.warn(d, note.Warning(idNeedsConsent))
 		return nil
 	}
 	if d.Table != nil && d.parent.ids != nil {
 		d.Table = new(*d.Table) // the running node may use the same table
-		note, err := d.Table.SetIDs(column, table.Pick(d.parent.ids, d.Table.InFile))
+		warning, err := d.Table.SetIDs(column, table.Pick(d.parent.ids, d.Table.InFile))
 		if err != nil {
 			return err
 		}
-		if note != "" {
-			h.note(d, note)
+		if warning != "" {
+			b.warn(d, note.Warning("%s", warning))
 		}
 	}
 	d.RowIDs = &team.RowIDs{Column: column}

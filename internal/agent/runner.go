@@ -19,6 +19,7 @@ import (
 	"caucus/node/addon/uploads"
 	"caucus/node/api"
 	"caucus/node/event"
+	"caucus/node/note"
 	"caucus/node/port"
 	"caucus/node/scoring/sample"
 	"caucus/node/server"
@@ -50,7 +51,7 @@ type runner struct {
 // An owner is the front end that has started a node: a console or a notebook. The methods are in the order of their calls.
 type owner interface {
 	admit(settings.Change) error            // checks a change of the running node
-	complete(p *plan, out *Host)            // names the node, and says what will leave it
+	complete(*plan, note.Sink)              // names the node, and says what will leave it
 	record(*plan, ml.Card) settings.Record  // returns what to save
 	save(*plan)                             // saves the first plan, and only reports a failure
 	announce(context.Context) error         // tells of a node that has started

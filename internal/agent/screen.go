@@ -17,6 +17,7 @@ import (
 	"caucus/node/api"
 	"caucus/node/consensus/wording"
 	"caucus/node/event"
+	"caucus/node/note"
 )
 
 // A screen prints what happens while a node runs: once whether the node is in its team, and then its events.
@@ -236,13 +237,13 @@ func (s *screen) showInvitation(ctx context.Context) {
 			s.Terminal.Println(hint)
 		}
 		if team.InvitationNote != "" {
-			s.Terminal.Say("Note: %s", team.InvitationNote)
+			s.Terminal.Show(note.Notice("%s", team.InvitationNote))
 		}
 		if line := caucus.InstallLine(); line != "" && !strings.HasPrefix(link, "http://127.") {
 			s.Terminal.ShowLine("They need Caucus first:", line)
 		}
-		if note := s.Status().Network.LinkNote(); note != "" && s.before != nil && !strings.HasPrefix(link, "http://127.") {
-			s.Terminal.Say("Note: %s", note)
+		if text := s.Status().Network.LinkNote(); text != "" && s.before != nil && !strings.HasPrefix(link, "http://127.") {
+			s.Terminal.Show(note.Notice("%s", text))
 		}
 	}
 	const maxRemembered = 100 // a teammate can announce any number of URLs

@@ -10,7 +10,6 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/internal/plain"
-	"caucus/internal/terminal"
 	"caucus/internal/terminal/describe"
 	"caucus/node/api"
 	"caucus/node/api/shell"
@@ -58,7 +57,7 @@ func (s *screen) showNotes(ctx context.Context) {
 		s.Terminal.Println()
 	}
 	for _, text := range notes {
-		s.Terminal.Say("Note: %s", terminal.Lines(text))
+		s.Terminal.Show(note.Notice("%s", note.Lines(text)))
 	}
 	s.Terminal.Show(hints...)
 }

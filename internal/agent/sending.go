@@ -12,6 +12,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
+	"caucus/node/note"
 	"caucus/node/scoring/sample"
 )
 
@@ -39,7 +40,7 @@ func (h *runner) renewBudget(c change) error {
 
 // applySendRows sets d.SendsRows if --send-rows applies. If the node cannot send, stating the setting is an error, and a
 // saved one gets a note. A spent budget stops no start, and is a budgetQuestion for a change that states the setting.
-func (h *Host) applySendRows(ctx context.Context, d *draft, wanted spec) error {
+func (b builder) applySendRows(ctx context.Context, d *draft, wanted spec) error {
 	d.SendsRows, d.NotSent = false, nil
 	ids := append(d.parent.idFeatureNames(d.Model.Card()), wanted.ID, wanted.Person)
 	if d.Table != nil && dataset.IsNoPersons(wanted.Person) {
@@ -55,7 +56,7 @@ func (h *Host) applySendRows(ctx context.Context, d *draft, wanted spec) error {
 	}
 	if d.Here {
 		d.NotSent = errors.New("no rows are sent, since your node predicts locally (--here)")
-		h.note(d, d.NotSent.Error())
+		b.warn(d, note.Warning("%v", d.NotSent))
 		return nil
 	}
 	err := d.checkSendRows(ctx, wanted)
@@ -76,14 +77,15 @@ func (h *Host) applySendRows(ctx context.Context, d *draft, wanted spec) error {
 	case err == nil, isCut:
 		d.SendsRows = true
 		if isCut {
-			h.note(d, fmt.Sprintf("only %s are sent: %v. %s", ml.CountRows(cut.Rows), err, toRenew))
+			b.warn(d, note.Warning("only %s are sent: %v. %s", ml.CountRows(cut.Rows), err, toRenew))
 		}
 		if copies != nil {
-			h.note(d, "the rows that you send lack the columns that give away the target: "+phrase.Names(copies))
+			const text = "the rows that you send lack the columns that give away the target: %s"
+			b.warn(d, note.Warning(text, phrase.Names(copies)))
 		}
 		if added != nil {
 			const text = "the rows that you send lack the columns that your consent did not name: %s. To include them, turn the setting on again (--send-rows)"
-			h.note(d, fmt.Sprintf(text, phrase.Names(added)))
+			b.warn(d, note.Warning(text, phrase.Names(added)))
 		}
 	case isSpent:
 		d.NotSent = fmt.Errorf("no rows are sent: %w. %s", err, toRenew)
@@ -93,7 +95,7 @@ func (h *Host) applySendRows(ctx context.Context, d *draft, wanted spec) error {
 		d.NotSent = fmt.Errorf("no rows are sent: %w", err)
 	}
 	if d.NotSent != nil {
-		h.note(d, d.NotSent.Error())
+		b.warn(d, note.Warning("%v", d.NotSent))
 	}
 	return nil
 }

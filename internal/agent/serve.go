@@ -5,21 +5,11 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"slices"
 
-	"caucus/cluster"
-	"caucus/cluster/state"
-	"caucus/internal/advice"
-	"caucus/internal/agent/loader"
 	"caucus/internal/agent/resume"
-	"caucus/internal/phrase"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
-	"caucus/ml"
 	"caucus/node"
-	"caucus/node/model/lentpredictions"
-	"caucus/node/note"
-	"caucus/node/privacy"
 )
 
 // A Command is a call of "caucus serve".
@@ -77,7 +67,7 @@ func (h *Host) serve(ctx context.Context, c Command, given node.Config) error {
 		Bare:        c.Change.IsBare() || isClicked,
 		Dropped:     isClicked && c.Change.Typed.Has(settings.Data),
 		OnlyAdjusts: c.Change.OnlyAdjusts(),
-		TaskOf:      resume.TaskReader(h.Terminal, loader.LoadModel),
+		TaskOf:      resume.TaskReader(h.Loader()),
 	}
 	done := h.Loader().LowerGCTarget() // save memory, since resume.Find may read large tables
 	selected, err := resume.Find(h.Machine, h.Terminal, given.StateRoot, request, c.Change.Typed.Absolute())
@@ -102,50 +92,4 @@ func (h *Host) serve(ctx context.Context, c Command, given node.Config) error {
 	r := h.newRunner(selected.Folder, c.Change)
 	r.owner = &console{runner: r, selected: selected}
 	return r.run(ctx, d)
-}
-
-// showConsents tells the user whether teammates get rows or a copy of the model.
-func (h *Host) showConsents(config node.Config) {
-	h.showContest(config.HiddenTest, config.Here)
-	couldLend := ml.IsBuiltIn(config.Model) && ml.PropertiesOf(config.Model).Lendable
-	switch {
-	case config.NotLent != nil:
-		h.Terminal.Say("Note: %v", config.NotLent)
-	case config.LentFile != nil:
-		what := "model"
-		if lentpredictions.Is(config.LentFile) {
-			what = "predictions"
-		}
-		h.Terminal.Say("Note: your teammates get a copy of your %s. They may keep it, whatever you do later. %s", what, advice.StopLending)
-		h.Terminal.Say("%s", config.LentFileDisclosure())
-		firstTime(config.Folder, "lending-told") // whoever stops lending needs no hint to begin
-	case couldLend && cluster.HasMembers(config.Folder) && firstTime(config.Folder, "lending-told"):
-		h.Terminal.Show(note.Hint("while your node is offline, it votes only if you lend its model").WithFix(advice.Lend))
-	}
-	if config.SendsRows {
-		h.Terminal.Say("Note: %s %s", config.SampleDisclosure(), advice.StopSending)
-	}
-}
-
-// showMailedAndRare names the members from files, and the rare labels that teammates will see.
-func (h *Host) showMailedAndRare(config node.Config) {
-	var names []string
-	for _, member := range config.Mailed {
-		if !slices.Contains(names, member.Name) {
-			names = append(names, member.Name)
-		}
-	}
-	if names != nil {
-		h.Terminal.Say("Members from files: %s.", phrase.Names(names))
-	}
-	if text := privacy.RareLabels(config.Table, config.MinRows); text != "" {
-		h.Terminal.Notes([]string{text})
-	}
-}
-
-// firstTime reports whether a one-time note is still due, and creates a marker file so that it is not shown again.
-func firstTime(folder *state.Folder, file string) bool {
-	shown := state.Exists(folder.Path(file))
-	_ = folder.Write(file, nil) // ignore the error: at worst, the note is shown again
-	return !shown
 }

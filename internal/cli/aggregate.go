@@ -20,6 +20,7 @@ import (
 	"caucus/ml"
 	"caucus/node/addon/batch"
 	"caucus/node/model/upstream/curl"
+	"caucus/node/note"
 )
 
 const irisFeatures = 4
@@ -124,7 +125,9 @@ func (a *aggregation) run(ctx context.Context, in *bufio.Reader) error {
 		return err
 	}
 	if n := len(task.Columns); n > irisFeatures && a.file == "" && a.pairs == nil && len(a.row) == 0 {
-		say("Note: the prompts ask for only 4 of your %d features. To send all, give the URLs, and then NAME=VALUE pairs or a file", n)
+		const text = "the prompts ask for only 4 of your %d features. " +
+			"To send all, give the URLs, and then NAME=VALUE pairs or a file"
+		show(note.Notice(text, n))
 	}
 	if a.urls == nil {
 		a.names = []string{"KNN", "RandForest", "SVM"}

@@ -15,6 +15,7 @@ import (
 	"caucus/node/addon/batch"
 	"caucus/node/api"
 	"caucus/node/model/upstream"
+	"caucus/node/note"
 	"caucus/node/scoring/report"
 )
 
@@ -94,8 +95,8 @@ func showOutline(o dataset.Outline, areNamed bool) {
 	} else if areNamed {
 		say("No target. If the file has one, name it with --label.")
 	} else {
-		say("Note: no target was found, so all these columns are sent. If one is the target, name it with --label: " +
-			"an app that reads by position may take it for a feature.")
+		show(note.Notice("no target was found, so all these columns are sent. If one is the target, name it with --label: " +
+			"an app that reads by position may take it for a feature."))
 	}
 	showNotes(o.Notes)
 }

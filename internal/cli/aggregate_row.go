@@ -14,6 +14,7 @@ import (
 	"caucus/node/model/upstream"
 	"caucus/node/model/upstream/curl"
 	"caucus/node/model/upstream/wire"
+	"caucus/node/note"
 )
 
 // classicRow returns the row of four numbers. They are an Iris flower, unless the poll's task says otherwise.
@@ -105,7 +106,7 @@ func printWarnings(p *aggregate.Poll) {
 	for _, app := range p.Apps {
 		warnings := p.Warnings(app)
 		for _, warning := range warnings {
-			say("Note: %s: %s", app.Name, warning)
+			show(note.Notice("%s: %s", app.Name, warning))
 		}
 		needsProbe = needsProbe || wire.AsRefusal(app.Err) != nil || warnings != nil
 		if app.IsLocalNode() {
@@ -117,9 +118,10 @@ func printWarnings(p *aggregate.Poll) {
 	}
 	// The user may have reached these nodes by mistake: "caucus up" listens on the ports that Flask apps often use.
 	if nodes != nil {
-		say(`Note: Caucus itself answers at %s. If you meant your own apps, stop it with Ctrl-C, and start them.`, strings.Join(nodes, ", "))
+		const text = `Caucus itself answers at %s. If you meant your own apps, stop it with Ctrl-C, and start them.`
+		show(note.Notice(text, strings.Join(nodes, ", ")))
 	}
 	if p.Task.Labels == nil && len(p.Classes()) > 1 && p.Err() == nil {
-		say("Note: each distinct reply counts as a class. %s", nameTheTask)
+		show(note.Notice("each distinct reply counts as a class. %s", nameTheTask))
 	}
 }

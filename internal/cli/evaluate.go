@@ -114,7 +114,7 @@ func saveReport(e api.Evaluation, columns report.Columns, path string, inputs ..
 	ending := strings.ToLower(filepath.Ext(path))
 	page, err := report.File(e, columns, ending, version(), time.Now())
 	if errors.Is(err, report.ErrNothing) {
-		say("Note: nothing was evaluated, so %s was not written", path)
+		show(note.Notice("nothing was evaluated, so %s was not written", path))
 		return nil
 	} else if errors.Is(err, report.ErrNoLeaderboard) {
 		return terminal.WithCode(terminal.ExitUsage, err)

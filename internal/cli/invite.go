@@ -10,6 +10,7 @@ import (
 	"caucus/internal/phrase"
 	"caucus/internal/terminal/describe"
 	"caucus/node/api"
+	"caucus/node/note"
 )
 
 func inviteCommand(a *asker) *cobra.Command {
@@ -33,11 +34,12 @@ func inviteCommand(a *asker) *cobra.Command {
 			}
 			return ask(cmd, a, getMembers, func(m api.Members) {
 				if fmt.Println(describe.JoinCommand(m.Invitation)); m.InvitationNote != "" {
-					say("Note: %s", m.InvitationNote)
+					show(note.Notice("%s", m.InvitationNote))
 				}
 				showOmittedDrops(cmd.Context(), a)
 				if m.JoinProblem != "" {
-					say("Note: this link may not lead to your team, since this node is not in it: %s", m.JoinProblem)
+					const text = "this link may not lead to your team, since this node is not in it: %s"
+					show(note.Notice(text, m.JoinProblem))
 				}
 				showTunnelProblem(m)
 			})
@@ -61,8 +63,8 @@ func showOmittedDrops(ctx context.Context, a *asker) {
 		return
 	}
 	if setup, err := c.Setup(ctx); err == nil && len(setup.NotDropped) > 0 {
-		const text = "Note: this line omits the dropped columns that your table lacks: %s. Teammates who have them must drop them, too"
-		say(text, phrase.Names(setup.NotDropped))
+		const text = "this line omits the dropped columns that your table lacks: %s. Teammates who have them must drop them, too"
+		show(note.Notice(text, phrase.Names(setup.NotDropped)))
 	}
 }
 

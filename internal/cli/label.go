@@ -14,6 +14,7 @@ import (
 	"caucus/internal/terminal/describe"
 	"caucus/node/addon/batch"
 	"caucus/node/api"
+	"caucus/node/note"
 )
 
 // labelledFile is a file of rows with their true labels.
@@ -149,7 +150,7 @@ func showSaved(l api.Labels, url string) {
 	}
 	showWithheld(l, url)
 	if l.Note != "" {
-		say("Note: %s", l.Note)
+		show(note.Notice("%s", l.Note))
 	}
 }
 
@@ -173,7 +174,7 @@ func shareLabels(cmd *cobra.Command, a *asker) error {
 // showWithheld says how to share the labelled rows that the node at url withholds, if any.
 func showWithheld(l api.Labels, url string) {
 	if l.Withheld > 0 {
-		say("Note: %s", describe.Withheld(l.Withheld, programName(), url))
+		show(note.Notice("%s", describe.Withheld(l.Withheld, programName(), url)))
 	}
 }
 

@@ -93,9 +93,10 @@ func showTests(all []api.Marks) {
 func showBoard(b *api.Board) {
 	fmt.Printf("%s:\n\n", report.Title(b))
 	printTable(os.Stdout, report.Entries(b))
-	for _, note := range []string{b.Note, b.WhyNoTogether} {
-		if note != "" {
-			fmt.Printf("\nNote: %s.\n", clean(note))
+	for _, text := range []string{b.Note, b.WhyNoTogether} {
+		if text != "" {
+			fmt.Println()
+			thisHost.Terminal.PrintNote(text + ".")
 		}
 	}
 }

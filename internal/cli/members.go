@@ -13,6 +13,7 @@ import (
 	"caucus/internal/terminal/describe"
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/note"
 )
 
 func membersCommand(a *asker) *cobra.Command {
@@ -126,14 +127,15 @@ func showAbsent(team api.Members) {
 
 func showTunnelProblem(team api.Members) {
 	if team.TunnelProblem != "" {
-		say(`Note: the tunnel is NOT open, so other networks cannot reach this node. "%s doctor" says why`, programName())
+		const text = `the tunnel is NOT open, so other networks cannot reach this node. "%s doctor" says why`
+		show(note.Notice(text, programName()))
 	}
 }
 
 // showAdmin prints the team's administrator, and its recent removals.
 func showAdmin(team api.Members) {
 	if team.Admin != nil {
-		say("Note: %s", describe.Admin(team))
+		show(note.Notice("%s", describe.Admin(team)))
 	}
 	for _, r := range slices.Backward(team.Removals) {
 		say("%s: %s", r.Time.Local().Format("2 Jan 15:04"), r.Text)

@@ -15,6 +15,7 @@ import (
 	"caucus/node/model/upstream"
 	"caucus/node/model/upstream/contract"
 	"caucus/node/model/upstream/sniff"
+	"caucus/node/note"
 )
 
 // probeError adds the likely cause to the reason why an app does not vote.
@@ -145,15 +146,16 @@ func printReading(server *upstream.Server, r upstream.Report) {
 	printSection("Caucus reads "+cmp.Or(server.Reads(), "its vote"), lines...)
 	showNotes(server.Notes())
 	if n := len(r.Refused); n > 0 {
-		say("Note: %d of %d test rows were refused. For example, %s", n, n+r.Tried, r.Refused[0])
+		show(note.Notice("%d of %d test rows were refused. For example, %s", n, n+r.Tried, r.Refused[0]))
 	}
 	if r.Untyped != nil {
-		say("Note: a node also tests which value types the app expects for %s, so its votes may differ", phrase.Names(r.Untyped))
+		const text = "a node also tests which value types the app expects for %s, so its votes may differ"
+		show(note.Notice(text, phrase.Names(r.Untyped)))
 	}
 	if r.Unread != nil {
-		say("Note: %d of %d test replies are no votes. For example, %s", len(r.Unread), r.Tried, r.Unread[0])
+		show(note.Notice("%d of %d test replies are no votes. For example, %s", len(r.Unread), r.Tried, r.Unread[0]))
 	}
 	if r.IsConstant && !card.TakesFile() && server.Notes() == nil {
-		say("Note: all test rows get the same prediction. Check the names and values that are sent")
+		show(note.Notice("all test rows get the same prediction. Check the names and values that are sent"))
 	}
 }

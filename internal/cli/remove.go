@@ -9,6 +9,7 @@ import (
 
 	"caucus/internal/terminal/describe"
 	"caucus/node/api"
+	"caucus/node/note"
 )
 
 func removeCommand(a *asker) *cobra.Command {
@@ -95,7 +96,7 @@ func leaveCommand() *cobra.Command {
 			}
 			say("Your node has left its team, and keeps running alone.")
 			if alone.LeaveNote != "" {
-				say("Note: %s", clean(alone.LeaveNote))
+				show(note.Notice("%s", alone.LeaveNote))
 			}
 			return nil
 		},

@@ -16,6 +16,7 @@ import (
 	"caucus/internal/terminal"
 	"caucus/node/addon/lend"
 	"caucus/node/api"
+	"caucus/node/note"
 )
 
 // outputFile returns the output at path, for a command that reads the given inputs.
@@ -63,7 +64,7 @@ func checksums() output.Checksums {
 func saveScores(out output.File, scores []byte) error {
 	backup, err := out.SaveScores(scores, checksums())
 	if backup != "" {
-		say("Note: the earlier %s may have your edits. It is kept as %s.", out.Path, backup)
+		show(note.Notice("the earlier %s may have your edits. It is kept as %s.", out.Path, backup))
 	}
 	return err
 }
@@ -119,7 +120,8 @@ func saveExport(out output.File, exported []byte) error {
 		if err != nil {
 			return fmt.Errorf("%s may be a teammate's, and no copy can be kept: %w", out.Path, err)
 		}
-		say("Note: your node uses %s (--with). In case the earlier one was a teammate's, it is kept as %s.", out.Path, backup)
+		const text = "your node uses %s (--with). In case the earlier one was a teammate's, it is kept as %s."
+		show(note.Notice(text, out.Path, backup))
 	}
 	return out.SaveBytes(exported)
 }

@@ -13,8 +13,8 @@ import (
 	"caucus/internal/agent"
 	"caucus/internal/cli/flags"
 	"caucus/internal/settings"
-	"caucus/internal/terminal"
 	"caucus/node/api"
+	"caucus/node/note"
 
 	"github.com/spf13/cobra"
 )
@@ -71,7 +71,7 @@ func set(ctx context.Context, c *api.Client, before api.Setup, typed settings.Se
 	}
 	if !slices.Equal(before.About, now.About) { // all of it, since an unchanged line may put the new score in doubt
 		for _, about := range now.About {
-			say("%s", terminal.Lines(about))
+			say("%s", note.Lines(about))
 		}
 	}
 	thisHost.Terminal.Omit(before.Notes)

@@ -10,11 +10,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"caucus/cluster/identity"
+	"caucus/internal/agent"
 	"caucus/internal/output"
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/addon/hiddentest/split"
+	"caucus/node/note"
 )
 
 func tableCommand() *cobra.Command {
@@ -36,7 +38,7 @@ This needs no node. A node that joins without its own table downloads it automat
 			if save != "" && !strings.EqualFold(filepath.Ext(save), ".csv") {
 				return usageError("--save %s: the table is CSV. Use a file name such as table.csv", save)
 			}
-			link, _, err := thisHost.AskTeam(cmd.Context(), links)
+			link, _, err := agent.AskTeam(cmd.Context(), thisHost.Machine, links)
 			if link == nil {
 				return cmp.Or(err, usageError("the arguments contain no join link"))
 			}
@@ -84,7 +86,9 @@ func saveTable(t *split.HandOut, path string, plain bool) error {
 		return err
 	}
 	if escaped != "" {
-		say("Note: a spreadsheet would execute cells such as %.40q, so this file escapes them with '. Caucus ignores that. For unescaped CSV, omit --save", escaped)
+		const text = "a spreadsheet would execute cells such as %.40q, so this file escapes them with '. " +
+			"Caucus ignores that. For unescaped CSV, omit --save"
+		show(note.Notice(text, escaped))
 	}
 	if plain {
 		text = bytes.TrimPrefix(text, []byte("\ufeff"))

@@ -31,7 +31,7 @@ var (
 )
 
 func say(format string, args ...any) { thisHost.Terminal.Say(format, args...) }
-func showNotes(notes []string)       { thisHost.Terminal.Notes(notes) }
+func showNotes(notes []string)       { show(note.Warnings(notes...)...) }
 func show(notes ...note.Note)        { thisHost.Terminal.Show(notes...) }
 func showLine(what, text string)     { thisHost.Terminal.ShowLine(what, text) }
 

@@ -24,23 +24,19 @@ func newNoteLog() *noteLog { return &noteLog{said: map[string]bool{}} }
 // note.Once. Of the hints, it keeps the first that has a fix for ShowHint.
 func (t *Terminal) Show(notes ...note.Note) {
 	for _, n := range notes {
-		t.Advised(note.List{n}.Fixes())
-		if t.listener.Noted != nil {
-			t.listener.Noted(n)
-		}
 		if n.Style != note.Once || t.log.admit(n) {
 			t.print(n)
 		}
 	}
 }
 
-// Notes is Show for one-off warnings.
-func (t *Terminal) Notes(texts []string) { t.Show(note.Warnings(texts...)...) }
-
 // Hint is Show for a one-off hint. todo says what the user can do about it.
 func (t *Terminal) Hint(text, todo string) {
 	t.Show(note.Hint("%s", text).WithFix(advice.Advice{Text: todo}))
 }
+
+// PrintNote prints a warning that is a part of the result, and so goes to t.Out.
+func (t *Terminal) PrintNote(text string) { t.Println(warningLabel, plain.Line(text)) }
 
 // ShowHint prints the one hint of this command, if there is one. Call it after the result.
 func (t *Terminal) ShowHint() {
@@ -92,10 +88,7 @@ const (
 )
 
 func (t *Terminal) print(n note.Note) {
-	text := n.String()
-	if n.Style == note.Once {
-		text = plain.Line(text)
-	}
+	text := n.Style.Clean(n.String())
 	switch {
 	case n.Style == note.Unlabelled:
 		fmt.Fprintln(t.Err, text)

@@ -73,7 +73,7 @@ func (q *queue) drain() {
 		q.pending, q.size, q.dropped = nil, 0, false
 		q.mu.Unlock()
 		if dropped {
-			fmt.Fprintln(q.notices, "\nNote: some lines are missing here, because this terminal was paused.")
+			fmt.Fprintln(q.notices, "\n"+warningLabel, "some lines are missing here, because this terminal was paused.")
 		}
 		for _, w := range writes {
 			_, _ = w.to.Write(w.text) // there is no other place to report an error

@@ -12,7 +12,6 @@ import (
 	"github.com/schollz/progressbar/v3"
 	"golang.org/x/term"
 
-	"caucus/internal/advice"
 	"caucus/internal/plain"
 	"caucus/node/api/shell"
 	"caucus/node/note"
@@ -23,16 +22,7 @@ type Terminal struct {
 	Out, Err    io.Writer // Out gets data, Err gets messages
 	Interactive bool      // a user is at the keyboard; false in scripts
 
-	listener Listener
-	log      *noteLog
-}
-
-// A Listener receives a copy of the terminal's messages and progress, for the web page. Each function may be nil.
-type Listener struct {
-	Printed  func(message string)            // of Say
-	Noted    func(note.Note)                 // of Show, also if it is not printed
-	Advised  func(contained []advice.Advice) // the advice in those messages
-	Progress func(what string, part float64) // may be called by several goroutines
+	log *noteLog
 }
 
 // New returns a terminal that prints data to out, and messages to err.
@@ -45,12 +35,6 @@ func Standard() *Terminal {
 	t := New(os.Stdout, os.Stderr)
 	t.Interactive = InForeground(os.Stdin)
 	return t
-}
-
-// With returns a copy of t that also sends its messages and progress to l.
-func (t Terminal) With(l Listener) *Terminal {
-	t.listener = l
-	return &t
 }
 
 // Muted returns a copy of t that prints nothing, and the writer that t's messages went to. That writer has no queue, because
@@ -76,40 +60,14 @@ func (t *Terminal) ShowLine(what, text string) {
 	t.Printf("\n%s\n  %s\n", what, Paint(t.Out, Cyan, plain.Line(text)))
 }
 
-// Lines is an argument of Say that keeps its line breaks.
-type Lines string
-
-// Say prints a message. Messages go to standard error, so that they don't mix with data. A string argument may be untrusted,
-// so it cannot add a line.
-func (t *Terminal) Say(format string, args ...any) {
-	for i, arg := range args {
-		if text, ok := arg.(string); ok {
-			args[i] = plain.Line(text)
-		}
-	}
-	message := Clean(fmt.Sprintf(format, args...))
-	fmt.Fprintln(t.Err, message)
-	if t.listener.Printed != nil {
-		t.listener.Printed(message)
-	}
-	t.Advised(advice.In(args...))
-}
-
-// Advised tells the listener of advice in messages that were formatted elsewhere.
-func (t *Terminal) Advised(contained []advice.Advice) {
-	if t.listener.Advised != nil {
-		t.listener.Advised(contained)
-	}
-}
+// Say prints a message without a label; see note.Status. Messages go to standard error, so that they don't mix with data.
+func (t *Terminal) Say(format string, args ...any) { t.Show(note.Status(format, args...)) }
 
 // Progress returns a callback that draws a progress bar once the job has taken more than a second.
 func (t *Terminal) Progress(what string) func(part float64) {
 	start := time.Now()
 	var bar *progressbar.ProgressBar
 	return func(part float64) {
-		if t.listener.Progress != nil {
-			t.listener.Progress(what, part)
-		}
 		if bar == nil && time.Since(start) > time.Second && isTTY(t.Err) {
 			bar = progressbar.NewOptions(100, progressbar.OptionSetDescription(what), progressbar.OptionSetWriter(t.Err),
 				progressbar.OptionSetWidth(20), progressbar.OptionOnCompletion(func() { fmt.Fprintln(t.Err) }))

@@ -145,6 +145,17 @@ func (l List) Texts() (texts []string) {
 // Join returns notes that are whole sentences as one text.
 func (l List) Join() string { return strings.Join(l.Texts(), " ") }
 
+// Advice returns all advice of the notes, in their order: that within each text, and its fix.
+func (l List) Advice() (all []advice.Advice) {
+	for _, n := range l {
+		all = append(all, n.Advice...)
+		if n.Fix != nil {
+			all = append(all, *n.Fix)
+		}
+	}
+	return all
+}
+
 // Fixes returns the distinct fixes of the notes.
 func (l List) Fixes() (fixes []advice.Advice) {
 	for _, n := range l {

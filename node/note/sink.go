@@ -20,6 +20,14 @@ const (
 	Unlabelled              // like EachTime, without the label
 )
 
+// Clean makes untrusted text safe to show in this style.
+func (s Style) Clean(text string) string {
+	if s == Once {
+		return plain.Line(text)
+	}
+	return plain.Text(text)
+}
+
 // Lines is an argument of Notice and Status that keeps its line breaks.
 type Lines string
 

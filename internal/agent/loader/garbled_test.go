@@ -2,10 +2,13 @@ package loader
 
 import (
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"caucus/internal/terminal"
 )
 
 func TestDropSavedUnderAGarbledNameDoesNotLapse(t *testing.T) {
@@ -25,7 +28,7 @@ func TestDropSavedUnderAGarbledNameDoesNotLapse(t *testing.T) {
 			spec.Data = path
 			spec.Drop = strings.Split(drop, ",")
 			spec.Optional = spec.Drop
-			if _, err := (Loader{}).OpenTable(spec); !strings.Contains(fmt.Sprint(err), want) {
+			if _, err := (Loader{Progress: terminal.New(io.Discard, io.Discard).Progress}).OpenTable(spec); !strings.Contains(fmt.Sprint(err), want) {
 				t.Errorf("got %v, want %s", err, want)
 			}
 		})

@@ -7,13 +7,14 @@ import (
 
 	"caucus/cluster/machine"
 	"caucus/internal/settings"
-	"caucus/internal/terminal"
+	"caucus/node/note"
 )
 
-// A Loader opens models and tables, and prints its progress and notes.
+// A Loader opens models and tables, and reports its progress and notes.
 type Loader struct {
 	Machine  *machine.Machine
-	Terminal *terminal.Terminal
+	Show     note.Sink
+	Progress func(what string) func(part float64) // begins a step; several goroutines may call the result
 
 	OwnsProcess bool // nothing else runs in this process, so the loader may tune the garbage collector
 	IsChild     bool // a parent process, such as a notebook, has started the node
@@ -33,7 +34,7 @@ func (l Loader) LowerGCTarget() (restore func()) {
 type Spec struct {
 	settings.Settings
 	TeamAs  string // the team's value of As; used if As is empty and the column allows it
-	IsQuiet bool   // don't print the notes about the table: the user has seen them already
+	IsQuiet bool   // don't show the notes about the table: the user has seen them already
 
 	// These are passed on to dataset.Options.
 	Optional   []string

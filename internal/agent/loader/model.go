@@ -33,7 +33,7 @@ import (
 // model server may lack column and label names: it gets them from the team.
 func (l Loader) OpenModel(ctx context.Context, m Spec, joins bool) (model ml.Model, t *dataset.Dataset, err error) {
 	if m.Upstream == "" && m.StatesContract() {
-		l.Terminal.Say("Note: the --reply settings have no effect without --upstream")
+		l.Show(note.Notice("the --reply settings have no effect without --upstream"))
 	}
 	if !m.IsPretrained() || m.Data != "" {
 		if t, err = l.OpenTable(m); err != nil {
@@ -55,7 +55,7 @@ func (l Loader) OpenModel(ctx context.Context, m Spec, joins bool) (model ml.Mod
 		model, err = l.FitModel(ctx, t, m.Settings, o)
 		// The fit stopped early, since the model is too large to lend. It can still vote, so fit it without the size limit.
 		if errors.Is(err, train.ErrTooLarge) {
-			l.Terminal.Say("Note: this model will be too large to lend. %s", advice.ChooseSmaller)
+			l.Show(note.Notice("this model will be too large to lend. %s", advice.ChooseSmaller))
 			model, err = l.FitModel(ctx, t, m.Settings, train.Options{})
 		}
 	}
@@ -124,25 +124,36 @@ func ReadModelFile(path string) ([]byte, error) {
 	return b, err
 }
 
-// OpenTable reads a table and prints the reader's notes about it.
+// OpenTable reads a table and shows the reader's notes about it.
 func (l Loader) OpenTable(d Spec) (*dataset.Dataset, error) {
 	if !d.HasTable() {
 		drops := slices.ContainsFunc(d.Drop, func(name string) bool { return !slices.Contains(d.Optional, name) })
 		hasOtherTarget := d.Label != "" && ml.ColumnKey(d.Label) != ml.ColumnKey(dataset.Iris().Target)
 		if drops || hasOtherTarget || d.Sheet != "" {
-			l.Terminal.Say("Note: the model is trained on Iris, so the settings of a table (--drop, --label, --sheet) have no effect. %s", advice.ChooseData)
+			const text = "the model is trained on Iris, " +
+				"so the settings of a table (--drop, --label, --sheet) have no effect. %s"
+			l.Show(note.Notice(text, advice.ChooseData))
 		}
 		if len(d.Ignore) > 0 {
-			l.Terminal.Say("Note: the model is trained on all features of Iris. %s", advice.ChooseData)
+			l.Show(note.Notice("the model is trained on all features of Iris. %s", advice.ChooseData))
 		}
 		return dataset.Iris(), nil
 	}
 	defer l.LowerGCTarget()()
-	o := dataset.Options{Label: d.Label, As: cmp.Or(d.As, d.TeamAs), Drop: d.Drop, Ignore: d.Ignore, Layout: tablefile.Layout{Sheet: d.Sheet, Progress: l.Terminal.Progress("reading")}}
-	o.InTeam, o.IsForeign, o.TeamLabels, o.ID = d.InTeam, d.IsForeign, d.TeamLabels, d.ID
-	o.ForApp = d.ForApp || d.IsExternal()
-	o.Person = d.Person
-	o.Optional = d.Optional
+	o := dataset.Options{
+		Label:      d.Label,
+		As:         cmp.Or(d.As, d.TeamAs),
+		Drop:       d.Drop,
+		Ignore:     d.Ignore,
+		ID:         d.ID,
+		Person:     d.Person,
+		Layout:     tablefile.Layout{Sheet: d.Sheet, Progress: l.Progress("reading")},
+		InTeam:     d.InTeam,
+		ForApp:     d.ForApp || d.IsExternal(),
+		Optional:   d.Optional,
+		IsForeign:  d.IsForeign,
+		TeamLabels: d.TeamLabels,
+	}
 	t, err := dataset.Open(d.Data, o)
 	if err != nil && o.As != d.As { // the team's choice of classification or regression may not suit this target: retry without it
 		o.As = ""
@@ -163,11 +174,18 @@ func (l Loader) OpenTable(d Spec) (*dataset.Dataset, error) {
 		}
 	}
 	if err == nil && !d.IsQuiet {
-		l.Terminal.Notes(t.Notes)
-		l.Terminal.Show(note.Hints(t.Hints...)...)
-		l.Terminal.Advised(t.Advice)
+		l.Show(tableNotes(t)...)
 	}
 	return t, err
+}
+
+// tableNotes returns the reader's warnings about a table, and then its hints.
+func tableNotes(t *dataset.Dataset) note.List {
+	warnings := note.Warnings(t.Notes...)
+	if len(warnings) > 0 {
+		warnings[0].Advice = t.Advice // t does not record which of them has which advice
+	}
+	return append(warnings, note.Hints(t.Hints...)...)
 }
 
 // FitModel fits the model that f describes, with a progress bar. o supplies the other options, such as size limits.
@@ -184,7 +202,9 @@ func (l Loader) FitModel(ctx context.Context, t *dataset.Dataset, f settings.Set
 		}
 		params[name] = x
 	}
-	o.Kind, o.Params, o.Progress = f.Model, params, l.Terminal.Progress("learning")
+	o.Kind = f.Model
+	o.Params = params
+	o.Progress = l.Progress("learning")
 	o.MinRows = f.StatedMinRows()
 	o.Progress(0)
 	return train.New(ctx, t, o)

@@ -15,6 +15,7 @@ import (
 	"caucus/node/model/bridge"
 	"caucus/node/model/llm"
 	"caucus/node/model/upstream"
+	"caucus/node/note"
 )
 
 // namesOfServer returns a model server's columns and labels. Names from flags override names from t, which may be nil.
@@ -106,26 +107,27 @@ func (l Loader) ServerOptions(m Spec, t *dataset.Dataset) upstream.Options {
 	o.Reply = m.Contract()
 	o.Table = t
 	if t != nil && !renameLabels(t, m.LabelNames) {
-		l.Terminal.Say("Note: %s has other classes than --label-names, so only its feature names are used", m.Data)
+		l.Show(note.Notice("%s has other classes than --label-names, so only its feature names are used", m.Data))
 		o.Table = nil
 	}
 	return o
 }
 
-// ShowGuesses prints what was assumed about a model server, apart from its lasting notes.
+// ShowGuesses shows what was assumed about a model server, apart from its lasting notes.
 func (l Loader) ShowGuesses(server *upstream.Server, m Spec) {
-	if note := server.Pairing(); note != "" && !slices.Contains(server.Notes(), note) {
-		l.Terminal.Say("Note: %s", note)
+	show := func(guess string) {
+		if guess != "" {
+			l.Show(note.Notice("%s", guess))
+		}
 	}
-	if note := server.ClassNote(); note != "" && len(m.LabelNames) == 0 {
-		l.Terminal.Say("Note: %s", note)
+	if pairing := server.Pairing(); !slices.Contains(server.Notes(), pairing) {
+		show(pairing)
 	}
-	if note := server.Lacking(); note != "" {
-		l.Terminal.Say("Note: %s", note)
+	if len(m.LabelNames) == 0 {
+		show(server.ClassNote())
 	}
-	if note := server.Withheld(); note != "" {
-		l.Terminal.Say("Note: %s", note)
-	}
+	show(server.Lacking())
+	show(server.Withheld())
 }
 
 // openApp connects to the model of the parent process, or else to a model server.

@@ -5,15 +5,15 @@ import (
 	"slices"
 
 	"caucus/internal/settings"
-	"caucus/internal/terminal"
 	"caucus/ml"
 	"caucus/ml/tablefile"
 	"caucus/node/api/shell"
+	"caucus/node/note"
 )
 
 // WarnOfUndropped names the columns that the node would keep now, although it dropped them last time. A new node has no last
 // time, so it goes by the user's other nodes. Call it after RestartCommand, and before the node starts.
-func (s *Selection) WarnOfUndropped(t *terminal.Terminal, d Decision, card ml.Card) {
+func (s *Selection) WarnOfUndropped(show note.Sink, d Decision, card ml.Card) {
 	now := d.Settings
 	earlier := []*settings.Last{d.Last}
 	what := "%s is no longer dropped"
@@ -30,13 +30,13 @@ func (s *Selection) WarnOfUndropped(t *terminal.Terminal, d Decision, card ml.Ca
 		return
 	}
 	names := shell.Columns(columns)
-	warning := "Note: " + what + ", so others can see data about it"
+	warning := what + ", so others can see data about it"
 	if d.Change.FrontEnd == settings.API {
-		t.Say(warning, names)
+		show(note.Notice(warning, names))
 		return
 	}
 	again := Restart(s.Name, settings.Drop.Flag(names))
-	t.Say(warning+". To drop it, press Ctrl-C and run:\n  %s", names, again)
+	show(note.Notice(warning+". To drop it, press Ctrl-C and run:\n  %s", names, again))
 }
 
 // Undropped returns the columns of a node's table or model that the settings before dropped, and those now do not.

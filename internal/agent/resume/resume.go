@@ -14,6 +14,7 @@ import (
 	"caucus/internal/settings"
 	"caucus/internal/terminal"
 	"caucus/node/api"
+	"caucus/node/note"
 )
 
 // RunningError means that nothing was started, because the requested node is already running.
@@ -143,7 +144,7 @@ func (s *Selection) RestartCommand(name string) func(setting, value string) stri
 // Save saves the node's settings, and prints what has changed since its last start. Call it after RestartCommand.
 func (s *Selection) Save(next settings.Record, joins bool) {
 	if err := next.Write(s.Folder); err != nil {
-		s.terminal.Say("Note: saving the settings failed, so repeat them at the next start: %v", err)
+		s.terminal.Show(note.Notice("saving the settings failed, so repeat them at the next start: %v", err))
 		return
 	}
 	now := settings.ReadLast(s.Folder)

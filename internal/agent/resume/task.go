@@ -4,8 +4,8 @@ import (
 	"os"
 	"strings"
 
+	"caucus/internal/agent/loader"
 	"caucus/internal/settings"
-	"caucus/internal/terminal"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/images"
@@ -14,8 +14,8 @@ import (
 )
 
 // TaskReader returns a function that finds the target and feature columns that a node's settings lead to. It reads each
-// table only once, and ignores unreadable files, which are reported when the node starts. load opens a model file.
-func TaskReader(term *terminal.Terminal, load func(string) (ml.Model, error)) func(settings.Settings, []string) settings.Task {
+// table only once, and ignores unreadable files, which are reported when the node starts.
+func TaskReader(l loader.Loader) func(settings.Settings, []string) settings.Task {
 	known := map[[6]string]settings.Task{}
 	return func(s settings.Settings, teamLabels []string) settings.Task {
 		if s.HasFlowers() {
@@ -23,7 +23,7 @@ func TaskReader(term *terminal.Terminal, load func(string) (ml.Model, error)) fu
 		}
 		key := [6]string{s.Data, s.Label, s.Sheet, s.ModelFile, s.Person, strings.Join(teamLabels, "\n")}
 		if _, ok := known[key]; !ok {
-			known[key] = readTask(term, s, teamLabels, load)
+			known[key] = readTask(l, s, teamLabels)
 		}
 		task := known[key]
 		if s.IsPretrained() && len(s.FeatureNames) > 0 {
@@ -33,15 +33,20 @@ func TaskReader(term *terminal.Terminal, load func(string) (ml.Model, error)) fu
 	}
 }
 
-func readTask(term *terminal.Terminal, s settings.Settings, teamLabels []string, load func(string) (ml.Model, error)) settings.Task {
+func readTask(l loader.Loader, s settings.Settings, teamLabels []string) settings.Task {
 	if images.IsFolder(s.Data) { // don't read the pictures: that is slow, and the task is always the same
 		return settings.Task{Target: ml.ImageTarget, Columns: ml.Names(append(images.EmbeddingColumns(), ml.ImageColumn()))}
 	}
 	if info, err := os.Stat(s.Data); err == nil && images.IsFile(info) { // skip pipes: reading one would leave nothing for the node
-		o := dataset.Options{Label: s.Label, As: s.As, TeamLabels: teamLabels, Layout: tablefile.Layout{Sheet: s.Sheet, Progress: term.Progress("reading")}}
-		o.ForApp = s.IsExternal()
-		o.Drop = s.Drop
-		o.Optional = s.Drop
+		o := dataset.Options{
+			Label:      s.Label,
+			As:         s.As,
+			Drop:       s.Drop,
+			Layout:     tablefile.Layout{Sheet: s.Sheet, Progress: l.Progress("reading")},
+			ForApp:     s.IsExternal(),
+			Optional:   s.Drop,
+			TeamLabels: teamLabels,
+		}
 		if dataset.IsNoPersons(s.Person) { // a person column is a feature then
 			o.Person = s.Person
 		}
@@ -49,7 +54,7 @@ func readTask(term *terminal.Terminal, s settings.Settings, teamLabels []string,
 			return taskOfTable(t)
 		}
 	}
-	if model, err := load(s.ModelFile); err == nil {
+	if model, err := loader.LoadModel(s.ModelFile); err == nil {
 		return settings.Task{Target: model.Card().Target, Columns: ml.Names(model.Card().Columns)}
 	}
 	return settings.Task{Target: s.Label}
