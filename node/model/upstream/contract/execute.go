@@ -115,7 +115,7 @@ func (e *Executor) vote(ctx context.Context, reply wire.Reply) ml.Prediction {
 	if err == nil {
 		return p
 	}
-	if _, isStated := e.Request.(*wire.CurlFormat); isStated || errors.Is(err, ErrNoClasses) {
+	if e.Request.Traits().Stated || errors.Is(err, ErrNoClasses) {
 		return ml.Prediction{Abstain: WithoutQuote(err, reply).Error()}
 	}
 	return ml.Prediction{Abstain: wire.ErrorFor(ctx, wire.Refuse("%v", err)).Error()}

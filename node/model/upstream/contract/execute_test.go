@@ -37,6 +37,8 @@ var failures = map[any]error{
 func (*scriptedApp) Kind() string     { return "scripted" }
 func (a *scriptedApp) BatchSize() int { return a.batchSize }
 
+func (*scriptedApp) Traits() wire.Traits { return wire.Traits{} }
+
 func (a *scriptedApp) Ask(_ context.Context, _ wire.Endpoint, b wire.Batch) (replies []wire.Reply, _ error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

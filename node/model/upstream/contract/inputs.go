@@ -69,17 +69,14 @@ func (in *Input) Convert(v ml.Value, format wire.Format) (any, error) {
 
 // parsesText reports whether a server that takes this format parses a text itself if it needs a number.
 func parsesText(format wire.Format) bool {
-	switch format.(type) {
-	case wire.Query, wire.Caucus, *wire.CurlFormat:
-		return true
-	}
-	return false
+	traits := format.Traits()
+	return traits.TextOnly || traits.SelfDescribing
 }
 
 // cell returns the part of v that is converted: its original text, its parsed value, or both.
 func (in *Input) cell(v ml.Value, format wire.Format) ml.Value {
 	_, isBool := v.Bool()
-	_, isCaucus := format.(wire.Caucus)
+	isCaucus := format.Traits().SelfDescribing
 	isTextual := parsesText(format) || in.Form == AsText
 	switch {
 	case in.Form == AsParsed, isBool && isTextual:

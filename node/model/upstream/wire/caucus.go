@@ -19,6 +19,9 @@ func (c Caucus) Kind() string { return c.Card.Kind }
 // BatchSize implements Format.
 func (Caucus) BatchSize() int { return 1000 }
 
+// Traits implements Format.
+func (c Caucus) Traits() Traits { return Traits{SelfDescribing: true, Serial: c.IsNotebook} }
+
 // Ask implements Format.
 func (c Caucus) Ask(ctx context.Context, base Endpoint, b Batch) ([]Reply, error) {
 	reply, err := base.fetch(ctx, withDefaultPath(base.URL, "/predict"), map[string]any{"instances": b.Rows})

@@ -50,6 +50,9 @@ type Query struct {
 	Fixed url.Values // constant fields added to the form
 }
 
+// Traits implements Format.
+func (Query) Traits() Traits { return Traits{TextOnly: true, Flat: true} }
+
 // Ask implements Format.
 func (q Query) Ask(ctx context.Context, base Endpoint, b Batch) ([]Reply, error) {
 	names, row := q.Names, b.Rows[0]
@@ -90,6 +93,9 @@ func (b JSONBody) IsObject() bool {
 	}
 	return b.Names != nil
 }
+
+// Traits implements Format.
+func (b JSONBody) Traits() Traits { return Traits{Flat: b.Wrappers == nil} }
 
 // Ask implements Format.
 func (b JSONBody) Ask(ctx context.Context, base Endpoint, one Batch) ([]Reply, error) {

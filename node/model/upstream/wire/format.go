@@ -15,8 +15,19 @@ import (
 type Format interface {
 	Kind() string   // the kind of server, as shown to users
 	BatchSize() int // maximum number of rows in one request
+	Traits() Traits
 	// Ask sends the rows and returns the server's reply for each.
 	Ask(ctx context.Context, base Endpoint, b Batch) ([]Reply, error)
+}
+
+// Traits say how a format differs from others. The zero value is that of a protocol with typed values.
+type Traits struct {
+	SelfDescribing bool // the server publishes its model card, converts values itself, and replies in a known shape
+	Stated         bool // the owner has stated the request, with the types and the order of its values
+	TextOnly       bool // every value is sent as text, as in a URL
+	Flat           bool // the row is not wrapped in another object or list
+	GenericNames   bool // the server's names for its inputs are often no feature names, such as input-0
+	Serial         bool // the server predicts for one request at a time
 }
 
 // withDefaultPath returns base as a string, with path added if base has no path.

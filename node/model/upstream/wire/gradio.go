@@ -72,6 +72,9 @@ func (Gradio) Kind() string { return "gradio" }
 // BatchSize implements Format.
 func (Gradio) BatchSize() int { return 1 }
 
+// Traits implements Format.
+func (Gradio) Traits() Traits { return Traits{} }
+
 // Ask implements Format.
 func (g Gradio) Ask(ctx context.Context, base Endpoint, b Batch) ([]Reply, error) {
 	if len(b.Rows[0]) != len(g.Inputs) {

@@ -70,6 +70,9 @@ func (OpenInference) Kind() string { return "open-inference" }
 // BatchSize implements Format.
 func (OpenInference) BatchSize() int { return 1000 }
 
+// Traits implements Format.
+func (OpenInference) Traits() Traits { return Traits{GenericNames: true} }
+
 // Ask implements Format.
 func (m OpenInference) Ask(ctx context.Context, base Endpoint, b Batch) ([]Reply, error) {
 	if len(m.Inputs) > 1 && len(m.Inputs) != len(b.Inputs) {

@@ -21,6 +21,9 @@ func (Serving) Kind() string { return "tf-serving" }
 // BatchSize implements Format.
 func (Serving) BatchSize() int { return 1000 }
 
+// Traits implements Format.
+func (Serving) Traits() Traits { return Traits{} }
+
 // Ask implements Format.
 func (s Serving) Ask(ctx context.Context, base Endpoint, b Batch) ([]Reply, error) {
 	address := withDefaultPath(base.URL, "/v1/models/"+url.PathEscape(s.Model)+":predict")
@@ -59,6 +62,9 @@ func (MLflow) Kind() string { return "mlflow" }
 
 // BatchSize implements Format.
 func (MLflow) BatchSize() int { return 1000 }
+
+// Traits implements Format.
+func (MLflow) Traits() Traits { return Traits{} }
 
 // Ask implements Format.
 func (m MLflow) Ask(ctx context.Context, base Endpoint, b Batch) ([]Reply, error) {

@@ -33,6 +33,9 @@ func NewCurlFormat(t *curl.Template) *CurlFormat {
 	return &CurlFormat{template: t, features: t.Features(), turn: semaphore.NewWeighted(1)}
 }
 
+// Traits implements Format.
+func (*CurlFormat) Traits() Traits { return Traits{Stated: true, TextOnly: true} }
+
 // Ask implements Format.
 func (s *CurlFormat) Ask(ctx context.Context, base Endpoint, b Batch) ([]Reply, error) {
 	values := map[string]string{}

@@ -20,6 +20,9 @@ type Upload struct {
 	InJSON func(file []byte) string // encodes the file as a JSON string; nil sends a multipart form
 }
 
+// Traits implements Format.
+func (Upload) Traits() Traits { return Traits{} }
+
 // Ask implements Format.
 func (u Upload) Ask(ctx context.Context, base Endpoint, b Batch) ([]Reply, error) {
 	file, err := images.Content(TextOf(b.Rows[0][0]))
