@@ -18,10 +18,10 @@ var layers = [][]string{
 	{"node/note"},
 	{"node/api", "internal/output"},
 	{"node/input", "node/event", "node/queue"},
-	{"node/model/upstream/curl"},
+	{"node/model/upstream/curl", "node/model/upstream/naming"},
 	{"node/model/upstream/wire"},
 	{"node/model/upstream/contract"}, // the executor knows nothing of detection
-	{"node/model/upstream/sniff"},
+	{"node/model/upstream/sniff", "node/model/upstream/ordering"},
 	{"node/model"},
 	{"node/vote"},
 	{"node/team"},

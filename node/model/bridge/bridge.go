@@ -29,7 +29,7 @@ import (
 	"caucus/cluster/machine"
 	"caucus/ml"
 	"caucus/node/api/columnar"
-	"caucus/node/model/upstream"
+	"caucus/node/model/upstream/naming"
 	"caucus/node/model/upstream/wire"
 )
 
@@ -147,8 +147,8 @@ func (m *Model) Properties() ml.Properties {
 // Named implements ml.Nameless.
 func (m *Model) Named(team ml.Card) ml.Model {
 	named := *m
-	if upstream.CanTakeNames(m.card.Card, team) {
-		named.card.Card = upstream.WithNames(m.card.Card, team)
+	if naming.CanTakeNames(m.card.Card, team) {
+		named.card.Card = naming.WithNames(m.card.Card, team)
 	}
 	return &named
 }

@@ -25,6 +25,7 @@ import (
 	"caucus/node/model/upstream"
 	"caucus/node/model/upstream/contract"
 	"caucus/node/model/upstream/curl"
+	"caucus/node/model/upstream/naming"
 	"caucus/node/model/upstream/sniff"
 	"caucus/node/model/upstream/wire"
 )
@@ -136,7 +137,7 @@ func (m *Model) Notes() []string {
 // Named implements ml.Nameless.
 func (m *Model) Named(team ml.Card) ml.Model {
 	named := *m
-	named.card = upstream.WithNames(m.card, team)
+	named.card = naming.WithNames(m.card, team)
 	return &named
 }
 

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"caucus/ml"
+	"caucus/node/model/upstream/naming"
+	"caucus/node/model/upstream/ordering"
 )
 
 // An Adoption records the column and label names that a model copied from a teammate. It is saved so that the model has these
@@ -21,8 +23,8 @@ func RecordAdoption(ctx context.Context, own ml.Nameless, named ml.Model) (a Ado
 	before := own.Card()
 	a = Adoption{Columns: ml.Names(before.Columns), Labels: before.Labels, Card: named.Card()}
 	if dependsOnOrder(ctx, before, named) && a.Card.MaxRows == 0 { // don't spend the quota of a rate-limited model
-		rows, _ := trialBudget(named)
-		a.Answers, err = named.Predict(ctx, syntheticRows(Teammate{Card: a.Card}, rows))
+		rows, _ := ordering.Budget(named)
+		a.Answers, err = named.Predict(ctx, ordering.SyntheticRows(a.Card, nil, rows))
 	}
 	return a, err
 }
@@ -35,7 +37,7 @@ func (a Adoption) Apply(ctx context.Context, own ml.Nameless) ml.Model {
 	}
 	named := withNamesOf(ctx, own, a.Card)
 	earlier := Teammate{Card: a.Card.Canonical(), Predict: func(context.Context, []ml.Row) ([]ml.Prediction, error) { return a.Answers, nil }}
-	if dependsOnOrder(ctx, own.Card(), named) && compare(ctx, named, earlier) != rightOrder {
+	if dependsOnOrder(ctx, own.Card(), named) && compare(ctx, named, earlier) != ordering.Right {
 		return nil
 	}
 	return named
@@ -44,5 +46,5 @@ func (a Adoption) Apply(ctx context.Context, own ml.Nameless) ml.Model {
 // dependsOnOrder reports whether the adopted column names could be in the wrong order: the model had only placeholder names
 // before, has real ones in named, and reads its inputs by position.
 func dependsOnOrder(ctx context.Context, before ml.Card, named ml.Model) bool {
-	return isNumbered(before.Columns) && !isNumbered(named.Card().Columns) && isPositional(ctx, named)
+	return naming.IsNumbered(before.Columns) && !naming.IsNumbered(named.Card().Columns) && isPositional(ctx, named)
 }

@@ -11,6 +11,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/model/upstream/contract"
+	"caucus/node/model/upstream/naming"
 	"caucus/node/model/upstream/wire"
 )
 
@@ -47,7 +48,7 @@ func (s *Server) logRefusal(log *attemptLog, f *candidate, no, best *wire.Refusa
 		log.refused = f
 	}
 	log.addAnswered(f)
-	if sameOrder(f.columns, s.Card().Columns) {
+	if naming.SameOrder(f.columns, s.Card().Columns) {
 		log.reasons[no.Reason] = true
 	}
 	return best
@@ -64,12 +65,10 @@ func (s *Server) tellsMore(f *candidate, no *wire.Refusal, log *attemptLog, best
 		return !isWrongContentType(no)
 	}
 	own := s.Card().Columns
-	body, isJSON := f.Format.(wire.JSONBody)
-	isPlain := is[wire.Query](f) || isJSON && body.Wrappers == nil
-	if isNumbered(own) || !isPlain || !sameOrder(f.columns, own) {
+	if naming.IsNumbered(own) || !f.Traits().Flat || !naming.SameOrder(f.columns, own) {
 		return false
 	}
-	return !sameOrder(log.refused.columns, own) || !log.reasons[no.Reason]
+	return !naming.SameOrder(log.refused.columns, own) || !log.reasons[no.Reason]
 }
 
 func (s *Server) notUnderstood(ctx context.Context, no *wire.Refusal) error {
@@ -130,7 +129,7 @@ func (s *Server) advise(ctx context.Context, no *wire.Refusal) error {
 		return wire.Refuse(text, cmp.Or(s.base.Path, "/predict"), s.routeHint(ctx))
 	}
 	const advice = "If it needs other features, name them with --feature-names or --data. " + curlAdvice
-	if isNumbered(s.Card().Columns) { // without column names, the model may be one for pictures
+	if naming.IsNumbered(s.Card().Columns) { // without column names, the model may be one for pictures
 		return fmt.Errorf("%w. If it takes an image, name its field file or image. %s", no, advice)
 	}
 	return fmt.Errorf("%w. %s", no, advice)

@@ -16,6 +16,8 @@ import (
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/ml/train"
+	"caucus/node/model/upstream/naming"
+	"caucus/node/model/upstream/ordering"
 	"caucus/node/model/upstream/wire"
 )
 
@@ -79,7 +81,7 @@ func (app fittedApp) judge(t *testing.T, o Options) (warns, abstains bool) {
 // randomTable has 400 rows. signal is the correlation of the best score with the latent target, and positive a class share.
 func randomTable(random *rand.Rand, weights []float64, signal, positive float64) string {
 	var csv strings.Builder
-	fmt.Fprintf(&csv, "%s,target\n", strings.Join(numbered("x", 0, len(weights)), ","))
+	fmt.Fprintf(&csv, "%s,target\n", strings.Join(naming.Numbered("x", 0, len(weights)), ","))
 	for range 400 {
 		score, norm := 0.0, 0.0
 		for j, w := range weights {
@@ -136,7 +138,7 @@ func TestAlarmRates(t *testing.T) {
 }
 
 func appsFor(random *rand.Rand, model ml.Model, defaults ml.Row) map[string]fittedApp {
-	order, shuffled := indexes(len(defaults)), indexes(len(defaults))
+	order, shuffled := ordering.Indexes(len(defaults)), ordering.Indexes(len(defaults))
 	for slices.Equal(order, shuffled) {
 		shuffled = random.Perm(len(order))
 	}

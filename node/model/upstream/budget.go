@@ -91,7 +91,7 @@ func (s *Server) needsOnlySelector(ctx context.Context, f *candidate) bool {
 // sendOnce is like sendOne, but reuses an earlier reply of the run.
 func (s *Server) sendOnce(ctx context.Context, f *candidate, b wire.Batch) (wire.Reply, error) {
 	key := string(wire.ToJSON(b.Rows))
-	if !is[*wire.CurlFormat](f) { // a run has only one of these
+	if !f.Traits().Stated { // a run has only one of these
 		key += fmt.Sprintf("%T%[1]q", f.Format)
 	}
 	for _, in := range b.Inputs {

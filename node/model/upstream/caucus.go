@@ -11,7 +11,7 @@ import (
 // IsCaucus reports whether the server has turned out to be a Caucus node or a shared notebook.
 func (s *Server) IsCaucus() bool {
 	f := s.format.Load()
-	return f != nil && is[wire.Caucus](f)
+	return f != nil && f.Traits().SelfDescribing
 }
 
 func findCard(ctx context.Context, base wire.Endpoint) (wire.Caucus, error) {

@@ -11,6 +11,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/model/upstream/contract"
+	"caucus/node/model/upstream/naming"
 	"caucus/node/model/upstream/sniff"
 	"caucus/node/model/upstream/wire"
 )
@@ -169,7 +170,7 @@ func (s *Server) tryFormats(ctx context.Context, rows []ml.Row) (_ *candidate, r
 		retry(contract.AsText)
 	}
 	wantsPicture := best != nil && len(best.fields) == 1 && isImageField(best.fields[0].Name)
-	if isNumbered(columns) && (wantsPicture || best == nil && !reason.Busy) { // no column names, so it may take pictures
+	if naming.IsNumbered(columns) && (wantsPicture || best == nil && !reason.Busy) { // no column names, so it may take pictures
 		forPictures, _, _ := s.tryUploads(ctx, nil)
 		best = cmp.Or(forPictures, best)
 	}
@@ -262,7 +263,8 @@ func (f candidate) describedBy(no *wire.Refusal, own []ml.Column) []candidate {
 	case len(missing) < 2:
 		return nil
 	case missing[len(missing)-1].In == "query":
-		return []candidate{byName(wire.Query{Post: is[wire.JSONBody](&f)}, missing, own)}
+		_, isJSON := f.Format.(wire.JSONBody)
+		return []candidate{byName(wire.Query{Post: isJSON}, missing, own)}
 	}
 	return []candidate{byName(wire.JSONBody{}, missing, own)}
 }
@@ -282,7 +284,7 @@ func (s *Server) chooseAmongConstant(ctx context.Context, all []*candidate) *can
 		return !ignores
 	})
 	if i < 0 {
-		i = slices.IndexFunc(all, func(f *candidate) bool { return sameOrder(f.columns, s.Card().Columns) })
+		i = slices.IndexFunc(all, func(f *candidate) bool { return naming.SameOrder(f.columns, s.Card().Columns) })
 	}
 	return all[max(i, 0)]
 }

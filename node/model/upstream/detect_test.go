@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"caucus/ml"
+	"caucus/node/model/upstream/naming"
 	"caucus/tests/simulation"
 )
 
@@ -63,7 +64,7 @@ func TestAServerThatRefusesMadeUpValuesGetsARealRow(t *testing.T) {
 		}
 		fmt.Fprint(w, 1)
 	})
-	m, err := Open(t.Context(), server.URL, Options{Labels: []string{"0", "1"}, Columns: columnsOf([]string{"Sex", "Age"})})
+	m, err := Open(t.Context(), server.URL, Options{Labels: []string{"0", "1"}, Columns: naming.Columns([]string{"Sex", "Age"})})
 	if got := says(t, m, "Sex=female Age=3"); err != nil || got != "1" {
 		t.Errorf("%s, %v", got, err)
 	}

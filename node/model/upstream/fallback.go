@@ -7,6 +7,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/model/upstream/contract"
+	"caucus/node/model/upstream/naming"
 	"caucus/node/model/upstream/wire"
 )
 
@@ -46,11 +47,11 @@ func (s *Server) tryRealisticRows(ctx context.Context, refused []candidate, made
 // those of the features. Then it reads these names, and objects to the made-up values, such as 3.5 rooms.
 func (s *Server) refusesOnlyOwnNames(accepted []*candidate, refused []candidate) bool {
 	for _, f := range refused {
-		if !hasRealNames(&f) || !sameOrder(f.columns, s.Card().Columns) {
+		if !hasRealNames(&f) || !naming.SameOrder(f.columns, s.Card().Columns) {
 			continue
 		}
 		isTwin := func(other *candidate) bool {
-			return isNumbered(other.columns) && reflect.DeepEqual(withoutNames(other.Format), withoutNames(f.Format))
+			return naming.IsNumbered(other.columns) && reflect.DeepEqual(withoutNames(other.Format), withoutNames(f.Format))
 		}
 		if slices.ContainsFunc(accepted, isTwin) {
 			return true
@@ -75,7 +76,7 @@ func withoutNames(format wire.Format) wire.Format {
 // testRealistic tests f with training rows if the server is local, and otherwise with sentences for texts.
 func (s *Server) testRealistic(ctx context.Context, f *candidate) error {
 	rows := s.testRows(f, samples(s.Card().Columns))
-	if known := s.trainingTrial(s.cardOf(f), len(rows)).rows; known != nil {
+	if known := s.trainingTrial(s.cardOf(f), len(rows)).Rows; known != nil {
 		rows = known
 	}
 	_, err := s.testExactly(ctx, f, rows)

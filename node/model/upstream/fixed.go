@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"caucus/ml"
+	"caucus/node/model/upstream/naming"
 	"caucus/node/model/upstream/wire"
 )
 
@@ -54,9 +55,9 @@ func fixedColumns(u *url.URL, columns []ml.Column) (names []string) {
 // these values in place of the ones that are asked.
 func removeExampleRow(u *url.URL, columns []ml.Column) {
 	if len(columns) == 0 {
-		columns = columnsOf(irisNames[0])
+		columns = naming.Columns(irisNames[0])
 	}
-	for _, spelling := range [][]ml.Column{columns, columnsOf(numbered("feature", 0, len(columns)))} {
+	for _, spelling := range [][]ml.Column{columns, naming.Placeholders(len(columns))} {
 		if names := fixedColumns(u, spelling); len(names) == len(columns) {
 			query := u.Query()
 			for _, name := range names {

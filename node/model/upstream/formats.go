@@ -8,6 +8,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/model/upstream/contract"
+	"caucus/node/model/upstream/naming"
 	"caucus/node/model/upstream/wire"
 )
 
@@ -42,17 +43,9 @@ type candidate struct {
 	verification
 }
 
-// is reports whether the candidate's format has type F.
-func is[F wire.Format](c *candidate) bool {
-	_, ok := c.Format.(F)
-	return ok
-}
-
 // hasRealNames reports whether f follows the server's schema, or is a flat record without placeholder names.
 func hasRealNames(f *candidate) bool {
-	body, isJSON := f.Format.(wire.JSONBody)
-	isFlat := is[wire.Query](f) || isJSON && body.Wrappers == nil
-	return f.fields != nil || isFlat && !isNumbered(f.columns)
+	return f.fields != nil || f.Traits().Flat && !naming.IsNumbered(f.columns)
 }
 
 const maxColumns = 10_000 // limits what a server can declare
@@ -66,7 +59,7 @@ var irisNames = [][]string{
 // spellings returns the lists of names under which the server may expect the columns. The first has placeholders.
 func (s *Server) spellings() [][]string {
 	columns := s.Card().Columns
-	all := [][]string{numbered("feature", 0, len(columns))}
+	all := [][]string{naming.Numbered("feature", 0, len(columns))}
 	add := func(names []string) {
 		if !slices.ContainsFunc(all, func(other []string) bool { return slices.Equal(names, other) }) {
 			all = append(all, names)
@@ -80,7 +73,7 @@ func (s *Server) spellings() [][]string {
 		}
 	}
 	add(inFile)
-	if len(columns) == 4 && (isNumbered(columns) || ml.ColumnKey(columns[0].Name) == "sepallength") {
+	if len(columns) == 4 && (naming.IsNumbered(columns) || ml.ColumnKey(columns[0].Name) == "sepallength") {
 		for _, names := range irisNames {
 			add(names)
 		}
@@ -98,7 +91,7 @@ func dataFrameFormats(spellings [][]string, server wire.Serving) (all []candidat
 			wire.JSONBody{Names: names, Wrappers: []string{"input", ""}},
 			wire.JSONBody{Names: names, Wrappers: []string{"data", ""}},
 		} {
-			all = append(all, candidate{Format: f, columns: columnsOf(names)})
+			all = append(all, candidate{Format: f, columns: naming.Columns(names)})
 		}
 	}
 	return all
@@ -115,12 +108,12 @@ func commonFormats(spellings [][]string, server wire.Serving) []candidate {
 		}
 	}
 	for _, names := range spellings {
-		add(columnsOf(names), wire.Query{Names: names}, wire.JSONBody{Names: names}, wire.JSONBody{Names: names, Wrappers: []string{""}}, wire.MLflow{Names: names})
+		add(naming.Columns(names), wire.Query{Names: names}, wire.JSONBody{Names: names}, wire.JSONBody{Names: names, Wrappers: []string{""}}, wire.MLflow{Names: names})
 	}
 	add(nil,
-		wire.Query{Names: numbered("feature", 1, n)},
-		wire.Query{Names: numbered("f", 1, n)},
-		wire.Query{Names: numbered("f", 0, n)},
+		wire.Query{Names: naming.Numbered("feature", 1, n)},
+		wire.Query{Names: naming.Numbered("f", 1, n)},
+		wire.Query{Names: naming.Numbered("f", 0, n)},
 		wire.Query{Names: slices.Repeat([]string{"features"}, n)},
 		wire.Query{},
 		wire.JSONBody{Wrappers: []string{"features"}},
@@ -137,7 +130,7 @@ func commonFormats(spellings [][]string, server wire.Serving) []candidate {
 		wire.JSONBody{Path: wire.AzurePath, Wrappers: []string{"data", ""}},
 	)
 	for _, names := range spellings {
-		add(columnsOf(names),
+		add(naming.Columns(names),
 			wire.Query{Names: names, Form: true},
 			wire.JSONBody{Names: names, Wrappers: []string{"features"}},
 			wire.JSONBody{Path: wire.AzurePath, Names: names, Wrappers: []string{"data", ""}},
@@ -147,26 +140,4 @@ func commonFormats(spellings [][]string, server wire.Serving) []candidate {
 		)
 	}
 	return append(all, dataFrameFormats(spellings, server)...)
-}
-
-// numbered returns n names such as f0, f1, f2, counting from first.
-func numbered(prefix string, first, n int) []string {
-	names := make([]string, n)
-	for i := range names {
-		names[i] = fmt.Sprint(prefix, first+i)
-	}
-	return names
-}
-
-// isNumbered reports whether the columns have only the placeholder names feature0, feature1, ...
-func isNumbered(columns []ml.Column) bool {
-	return slices.Equal(ml.Names(columns), numbered("feature", 0, len(columns)))
-}
-
-func columnsOf(names []string) []ml.Column {
-	columns := make([]ml.Column, len(names))
-	for i, name := range names {
-		columns[i].Name = name
-	}
-	return columns
 }

@@ -11,6 +11,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/images"
 	"caucus/node/model/upstream/contract"
+	"caucus/node/model/upstream/ordering"
 	"caucus/node/model/upstream/sniff"
 )
 
@@ -83,10 +84,10 @@ func (s *Server) trainingImages(ctx context.Context, card ml.Card, n int) iter.S
 	}
 }
 
-func (s *Server) imageTrial(ctx context.Context, card ml.Card, n int) (t trial) {
+func (s *Server) imageTrial(ctx context.Context, card ml.Card, n int) (t ordering.Trial) {
 	for row, target := range s.trainingImages(ctx, card, n) {
-		t.rows = append(t.rows, row)
-		t.answers = append(t.answers, target)
+		t.Rows = append(t.Rows, row)
+		t.Answers = append(t.Answers, target)
 	}
 	return t
 }

@@ -9,6 +9,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/node/model/upstream/contract"
+	"caucus/node/model/upstream/naming"
 	"caucus/node/model/upstream/wire"
 )
 
@@ -26,10 +27,10 @@ func (s *Server) request(f *candidate) contract.Contract {
 // input says how column j is sent. Its type is the one that the server declares, or else follows from form.
 func (s *Server) input(f *candidate, j int, column ml.Column, form contract.Form) contract.Input {
 	var in ml.Input
-	if !is[wire.Caucus](f) {
+	if !f.Traits().SelfDescribing {
 		in = s.inferredInput(column)
 	}
-	isText := form == contract.AsParsed || is[wire.Query](f) || is[*wire.CurlFormat](f)
+	isText := form == contract.AsParsed || f.Traits().TextOnly
 	switch {
 	case form == contract.AsText, in.Type == ml.TypeBool && isText: // a Boolean as a word, in the table's spelling
 		in.Type = ml.TypeString
@@ -137,7 +138,7 @@ func (s *Server) Withheld() string {
 		return s.stated.request.note()
 	}
 	f := s.format.Load()
-	if s.table == nil || s.ordered || f != nil && (f.fields != nil || is[wire.Caucus](f) || isNumbered(f.columns)) {
+	if s.table == nil || s.ordered || f != nil && (f.fields != nil || f.Traits().SelfDescribing || naming.IsNumbered(f.columns)) {
 		return ""
 	}
 	var names []string
@@ -165,7 +166,7 @@ func (s *Server) Lacking() string {
 }
 
 func (s *Server) lackingColumns(card ml.Card) (names []string) {
-	if s.table == nil || card.TakesFile() || isNumbered(card.Columns) {
+	if s.table == nil || card.TakesFile() || naming.IsNumbered(card.Columns) {
 		return nil
 	}
 	for _, c := range card.Columns {

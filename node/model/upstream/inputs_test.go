@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"caucus/ml"
+	"caucus/node/model/upstream/naming"
 )
 
 // tests/interop has the real servers. These are hand-written apps, which declare no types.
@@ -172,7 +173,7 @@ func TestUnnamedColumnsOfAnyCountAreNamedByATeammate(t *testing.T) {
 			}
 		}
 		names := strings.Fields("a b c d e f")[:n]
-		mate := Teammate{Name: "ana", Card: ml.Card{Labels: []string{"x", "y", "z"}, Columns: columnsOf(names)}}
+		mate := Teammate{Name: "ana", Card: ml.Card{Labels: []string{"x", "y", "z"}, Columns: naming.Columns(names)}}
 		for _, app := range []http.HandlerFunc{list, query} {
 			m, note := Adopt(t.Context(), mustOpen(t, serve(t, app).URL, Options{}), []Teammate{mate})
 			if m == nil || says(t, m, names[n-1]+"=3") != "y" {

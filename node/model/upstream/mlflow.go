@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"caucus/ml"
+	"caucus/node/model/upstream/naming"
 	"caucus/node/model/upstream/wire"
 )
 
@@ -26,7 +27,7 @@ func withSignature(m wire.MLflow, signature fields, own []ml.Column) candidate {
 		}
 	}
 	m.Names = list.names()
-	return candidate{Format: m, columns: columnsOf(m.Names), fields: list}
+	return candidate{Format: m, columns: naming.Columns(m.Names), fields: list}
 }
 
 var (

@@ -10,6 +10,8 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/centroids"
+	"caucus/node/model/upstream/naming"
+	"caucus/node/model/upstream/ordering"
 )
 
 // A Teammate is another member, whose column and label names a nameless model may adopt.
@@ -39,43 +41,43 @@ func Adopt(ctx context.Context, own ml.Nameless, mates []Teammate) (named ml.Mod
 			continue
 		}
 		mate.Card = mate.Card.ForDisplay() // a server takes the picture file, not its embedding
-		if isNumbered(mate.Card.Columns) && isNumbered(before.Columns) && before.HasTarget() {
+		if naming.IsNumbered(mate.Card.Columns) && naming.IsNumbered(before.Columns) && before.HasTarget() {
 			continue // the teammate has no column names either
 		}
 		irisModel, found := asIris(ctx, own, mate.Card)
 		switch found {
-		case proven:
+		case ordering.Proven:
 			return irisModel, ""
-		case rightOrder:
+		case ordering.Right:
 			return irisModel, adoptionNote(mate.Name, before, irisModel)
 		}
 		named := withNamesOf(ctx, own, mate.Card)
 		after := named.Card()
-		if isNumbered(after.Columns) && !isNumbered(mate.Card.Columns) {
+		if naming.IsNumbered(after.Columns) && !naming.IsNumbered(mate.Card.Columns) {
 			note = cmp.Or(note, fmt.Sprintf("it does not vote: its %d features have no names, and those of %s do not fit. %s", len(after.Columns), mate.Name, namingAdvice))
 		}
-		if reflect.DeepEqual(after, before) || len(mate.Card.Columns) > 0 && countCommon(after.Columns, mate.Card.Columns) == 0 {
+		if reflect.DeepEqual(after, before) || len(mate.Card.Columns) > 0 && naming.CountCommon(after.Columns, mate.Card.Columns) == 0 {
 			continue // the teammate's card adds no names, or describes a different task
 		}
 		if !dependsOnOrder(ctx, before, named) {
 			return named, adoptionNote(mate.Name, before, named)
 		}
-		if compared++; compared <= maxCompared && (irisModel == nil || !sameOrder(irisModel.Card().Columns, after.Columns)) {
+		if compared++; compared <= maxCompared && (irisModel == nil || !naming.SameOrder(irisModel.Card().Columns, after.Columns)) {
 			found = compare(ctx, named, mate)
 		}
 		switch found {
-		case rightOrder:
+		case ordering.Right:
 			return named, adoptionNote(mate.Name, before, named)
-		case unsure:
+		case ordering.Unsure:
 			unconfirmed = append(unconfirmed, mate)
-		case wrongOrder:
-			wrong[columnList(after)] = true
+		case ordering.Wrong:
+			wrong[naming.List(after)] = true
 		}
 		note = fmt.Sprintf("it does not vote: its features have no names, and their order is uncertain. %s. %s has %q",
-			namingAdvice, mate.Name, columnList(after))
+			namingAdvice, mate.Name, naming.List(after))
 	}
 	for _, mate := range unconfirmed {
-		if named := withNamesOf(ctx, own, mate.Card); !wrong[columnList(named.Card())] {
+		if named := withNamesOf(ctx, own, mate.Card); !wrong[naming.List(named.Card())] {
 			return named, adoptionNote(mate.Name, before, named) +
 				". Warning: its predictions do not confirm the feature order. With a wrong order, its votes are wrong"
 		}
@@ -92,8 +94,8 @@ func withNamesOf(ctx context.Context, own ml.Nameless, team ml.Card) ml.Model {
 		return named
 	}
 	columns, f := s.Card().Columns, s.format.Load()
-	hasFewer := isNumbered(columns) && len(team.Columns) < len(columns)
-	needsNames := f != nil && f.ignoresRow && isNumbered(s.given.Columns) && !isNumbered(team.Columns)
+	hasFewer := naming.IsNumbered(columns) && len(team.Columns) < len(columns)
+	needsNames := f != nil && f.ignoresRow && naming.IsNumbered(s.given.Columns) && !naming.IsNumbered(team.Columns)
 	if !hasFewer && !needsNames {
 		return named
 	}
@@ -107,8 +109,6 @@ func withNamesOf(ctx context.Context, own ml.Nameless, team ml.Card) ml.Model {
 	return &again
 }
 
-func columnList(card ml.Card) string { return strings.Join(ml.Names(card.Columns), ",") }
-
 // isPositional reports whether a model identifies its columns only by position, so that their order matters.
 func isPositional(ctx context.Context, m ml.Model) bool {
 	if ml.PropertiesOf(m).MatchesByName {
@@ -116,7 +116,7 @@ func isPositional(ctx context.Context, m ml.Model) bool {
 	}
 	if m, ok := m.(*Server); ok {
 		m.Probe(ctx, probeTimeout)
-		if f := m.format.Load(); f == nil || !isNumbered(f.columns) {
+		if f := m.format.Load(); f == nil || !naming.IsNumbered(f.columns) {
 			return false // the server takes named columns, or no request has worked yet, perhaps for lack of names
 		}
 	}

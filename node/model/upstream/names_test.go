@@ -9,6 +9,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
+	"caucus/node/model/upstream/naming"
 )
 
 // rule is a model without names, as from a file.
@@ -18,7 +19,7 @@ type rule struct {
 }
 
 func nameless(columns, labels int, label func(x []float64) int) rule {
-	return rule{ml.Card{Columns: columnsOf(numbered("feature", 0, columns)), Labels: numbered("", 0, labels)}, label}
+	return rule{ml.Card{Columns: naming.Placeholders(columns), Labels: naming.Numbered("", 0, labels)}, label}
 }
 
 func (r rule) Card() ml.Card { return r.card }

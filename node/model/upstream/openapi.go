@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"caucus/ml"
+	"caucus/node/model/upstream/naming"
 	"caucus/node/model/upstream/wire"
 )
 
@@ -209,7 +210,7 @@ func (d *openAPISpec) candidates(path string, o operation, isPost bool, own []ml
 // withOwnNames returns the candidate for a server that takes named columns, but does not list them.
 func withOwnNames(b wire.JSONBody, own []ml.Column) candidate {
 	b.Names = ml.Names(own)
-	return candidate{Format: b, columns: columnsOf(b.Names)}
+	return candidate{Format: b, columns: naming.Columns(b.Names)}
 }
 
 // resolve follows $ref and takes the first option of anyOf or allOf. It omits fields whose value the server's URL already
@@ -254,7 +255,7 @@ func (f fields) names() (names []string) {
 func (f fields) columns() (columns []ml.Column) {
 	hasWords := func(name string) bool { return strings.TrimRight(name, "0123456789") == name && name != "" }
 	if !slices.ContainsFunc(f.names(), hasWords) { // treat names such as x1 and x2 as placeholders
-		return columnsOf(numbered("feature", 0, len(f)))
+		return naming.Placeholders(len(f))
 	}
 	for _, field := range f {
 		categories := field.Schema.categories()
@@ -266,12 +267,12 @@ func (f fields) columns() (columns []ml.Column) {
 // byName returns a variant of request format f that sends each value under its field name. If the fields are exactly the
 // model's columns (own), they are sorted into the same order.
 func byName(f wire.Format, list fields, own []ml.Column) candidate {
-	if iris := (ml.Card{Columns: columnsOf(irisNames[0])}); isNumbered(own) && countCommon(iris.Columns, list.columns()) == len(iris.Columns) {
+	if iris := (ml.Card{Columns: naming.Columns(irisNames[0])}); naming.IsNumbered(own) && naming.CountCommon(iris.Columns, list.columns()) == len(iris.Columns) {
 		// The server seems to host an Iris model. Drop its optional fields, such as a comment, so that users type only four
 		// values.
 		list = slices.DeleteFunc(list, func(f field) bool { return iris.Find(f.Name) < 0 && !f.Required })
 	}
-	if at := (ml.Card{Columns: own}).Find; len(list) == len(own) && countCommon(columnsOf(list.names()), own) == len(own) {
+	if at := (ml.Card{Columns: own}).Find; len(list) == len(own) && naming.CountCommon(naming.Columns(list.names()), own) == len(own) {
 		slices.SortFunc(list, func(a, b field) int { return at(a.Name) - at(b.Name) })
 	}
 	names := list.names()
@@ -284,16 +285,6 @@ func byName(f wire.Format, list fields, own []ml.Column) candidate {
 		f = q
 	}
 	return candidate{Format: f, columns: list.columns(), fields: list}
-}
-
-// countCommon returns how many of columns have a name that is also in others.
-func countCommon(columns, others []ml.Column) (n int) {
-	for _, c := range columns {
-		if (ml.Card{Columns: others}).Find(c.Name) >= 0 {
-			n++
-		}
-	}
-	return n
 }
 
 // missingFields returns the fields that an error of FastAPI lists as missing.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"caucus/ml"
+	"caucus/node/model/upstream/naming"
 	"caucus/node/model/upstream/wire"
 )
 
@@ -39,7 +40,7 @@ func findOpenInference(ctx context.Context, base wire.Endpoint, spellings [][]st
 		for _, name := range names {
 			frame.Inputs = append(frame.Inputs, wire.Tensor{Name: name, Shape: []int{-1}})
 		}
-		all = append(all, candidate{Format: frame, columns: columnsOf(names)})
+		all = append(all, candidate{Format: frame, columns: naming.Columns(names)})
 	}
 	return all
 }
@@ -70,5 +71,5 @@ func tensorColumns(m wire.OpenInference) []ml.Column {
 	if len(shape) < 2 || shape[1] < 1 || shape[1] > maxColumns {
 		return nil
 	}
-	return columnsOf(numbered("feature", 0, shape[1]))
+	return naming.Placeholders(shape[1])
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"caucus/ml"
-	"caucus/node/model/upstream/wire"
+	"caucus/node/model/upstream/naming"
 )
 
 // This file pairs the user's columns with a server's inputs, which may have other names, such as "Ticket price" for Fare.
@@ -14,10 +14,10 @@ import (
 // pairColumns returns the column for each of the server's inputs. Equal names are paired first. If as many of the user's
 // columns as inputs remain, they are paired in order. An input without a partner is a column of its own.
 func (f *candidate) pairColumns(own []ml.Column) []ml.Column {
-	if isNumbered(own) {
+	if naming.IsNumbered(own) {
 		return f.columns
 	}
-	if len(own) == len(f.columns) && (sameOrder(own, f.columns) || countCommon(own, f.columns) == 0) {
+	if len(own) == len(f.columns) && (naming.SameOrder(own, f.columns) || naming.CountCommon(own, f.columns) == 0) {
 		return own
 	}
 	columns, unused := slices.Clone(f.columns), slices.Clone(own)
@@ -45,7 +45,7 @@ func (f *candidate) pairColumns(own []ml.Column) []ml.Column {
 
 // byPosition returns the indexes of the user's columns that the server does not get under their own name.
 func (s *Server) byPosition(f *candidate) (list []int) {
-	if isNumbered(s.given.Columns) || is[wire.Caucus](f) {
+	if naming.IsNumbered(s.given.Columns) || f.Traits().SelfDescribing {
 		return nil
 	}
 	names := append(ml.Names(f.columns), f.fields.names()...)
@@ -62,14 +62,14 @@ func (s *Server) byPosition(f *candidate) (list []int) {
 // IsPositional reports whether the server gets several features without any name, so that their order matters.
 func (s *Server) IsPositional() bool {
 	f := s.format.Load()
-	return f != nil && !is[*wire.CurlFormat](f) && isNumbered(f.columns) && len(s.byPosition(f)) > 1
+	return f != nil && !f.Traits().Stated && naming.IsNumbered(f.columns) && len(s.byPosition(f)) > 1
 }
 
 // Pairing returns a note that lists the columns which are sent under another name, or "". Once the order is confirmed, Notes
 // no longer has it.
 func (s *Server) Pairing() string {
 	f := s.format.Load()
-	if f == nil || s.ordered || len(f.columns) < 2 || isNumbered(f.columns) {
+	if f == nil || s.ordered || len(f.columns) < 2 || naming.IsNumbered(f.columns) {
 		return ""
 	}
 	columns := s.cardOf(f).Columns

@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+
+	"caucus/node/model/upstream/naming"
 )
 
 func TestAPastedValueChangesNoReply(t *testing.T) {
@@ -36,7 +38,7 @@ func TestBracesThatNameNoFeatureAreLiteralInAURL(t *testing.T) {
 		lengthApp("GET", "feature2")(w, r)
 	})
 	unnamed := Options{Labels: []string{"a", "b", "c"}}
-	named := Options{Labels: unnamed.Labels, Columns: columnsOf(irisNames[0])}
+	named := Options{Labels: unnamed.Labels, Columns: naming.Columns(irisNames[0])}
 	for _, o := range []Options{unnamed, named} {
 		m := mustOpen(t, app.URL+"/predict?t={{x}}", o)
 		votes, err := m.Predict(t.Context(), flowers[2:])

@@ -16,10 +16,8 @@ var (
 //
 // A Server is not RowWise: nothing tells whether an app's prediction depends on the other rows of a request.
 func (s *Server) Properties() ml.Properties {
-	if f := s.format.Load(); f != nil {
-		if served, ok := f.Format.(wire.Caucus); ok && served.IsNotebook {
-			return ml.Properties{Concurrency: 1}
-		}
+	if f := s.format.Load(); f != nil && f.Traits().Serial {
+		return ml.Properties{Concurrency: 1}
 	}
 	return ml.Properties{Concurrency: wire.MaxCalls}
 }

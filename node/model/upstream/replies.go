@@ -11,6 +11,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/model/upstream/contract"
+	"caucus/node/model/upstream/ordering"
 	"caucus/node/model/upstream/sniff"
 	"caucus/node/model/upstream/wire"
 )
@@ -76,7 +77,7 @@ func (s *Server) detected(f *candidate, unread ...wire.Reply) detection {
 	d := f.replies.results[key]
 	if d == nil {
 		d = &detection{evidence: e}
-		if is[wire.Caucus](f) && e.Stated.Prediction.IsZero() {
+		if f.Traits().SelfDescribing && e.Stated.Prediction.IsZero() {
 			d.Reply = caucusReply(e.Stated.Meaning)
 		} else {
 			d.Result, d.err = sniff.Detect(e)
@@ -87,7 +88,7 @@ func (s *Server) detected(f *candidate, unread ...wire.Reply) detection {
 		if d.err != nil { // no made-up row got a vote, so the first real one that does decides
 			d.evidence.Samples = []sniff.Sample{{Reply: reply}}
 			d.Result, d.err = sniff.Detect(d.evidence)
-		} else if !is[wire.Caucus](f) {
+		} else if !f.Traits().SelfDescribing {
 			d.Result = sniff.Revise(d.evidence, d.Result, reply)
 		}
 	}
@@ -146,15 +147,15 @@ func (s *Server) sendOne(ctx context.Context, f *candidate, b wire.Batch) (wire.
 }
 
 // collect adds the replies to the rows of t to the samples. It returns false if it was interrupted.
-func (s *Server) collect(ctx context.Context, f *candidate, t trial) bool {
-	for i, row := range t.rows {
+func (s *Server) collect(ctx context.Context, f *candidate, t ordering.Trial) bool {
+	for i, row := range t.Rows {
 		reply, err := s.askOne(ctx, f, row)
 		if isInterrupted(ctx, err) {
 			return false
 		}
 		sample := sniff.Sample{Row: row, Reply: reply}
-		if t.answers != nil && t.answers[i].Label >= 0 {
-			sample.Target = &t.answers[i]
+		if t.Answers != nil && t.Answers[i].Label >= 0 {
+			sample.Target = &t.Answers[i]
 		}
 		if err != nil {
 			f.refusals = append(f.refusals, err)
@@ -222,7 +223,7 @@ func content(r wire.Reply) string {
 // Reads says in a phrase how replies are read. It is "" if that is not known yet, or the server is Caucus itself.
 func (s *Server) Reads() string {
 	f := s.format.Load()
-	if f == nil || is[wire.Caucus](f) {
+	if f == nil || f.Traits().SelfDescribing {
 		return ""
 	}
 	if reply := s.detected(f).Reply; len(reply.Shapes) > 0 && reply.Problem == "" {

@@ -10,6 +10,7 @@ import (
 	"caucus/ml"
 	"caucus/node/model/upstream/contract"
 	"caucus/node/model/upstream/curl"
+	"caucus/node/model/upstream/ordering"
 	"caucus/node/model/upstream/sniff"
 	"caucus/node/model/upstream/wire"
 )
@@ -83,7 +84,7 @@ func (s *Server) inspect(ctx context.Context, f *candidate, failure error) Repor
 	card := s.cardOf(f)
 	more := *f
 	more.refusals = nil
-	if failure == nil || f.samples() != nil || is[*wire.CurlFormat](f) {
+	if failure == nil || f.samples() != nil || f.Traits().Stated {
 		s.collectForReport(ctx, &more, failure != nil)
 	}
 	report := Report{Tried: len(more.samples()), Untyped: f.untried}
@@ -97,8 +98,8 @@ func (s *Server) inspect(ctx context.Context, f *candidate, failure error) Repor
 	} else if note := s.Withheld(); note != "" {
 		report.Warnings = []string{note}
 	}
-	row := s.reportTrial(ctx, f, 1).rows[0]
-	if failure != nil && !is[*wire.CurlFormat](f) && more.samples() == nil {
+	row := s.reportTrial(ctx, f, 1).Rows[0]
+	if failure != nil && !f.Traits().Stated && more.samples() == nil {
 		row = s.testRows(f, searchSamples(card.Columns))[0] // the error is about this one
 	}
 	if failure != nil || f.samples() == nil {
@@ -119,7 +120,7 @@ func (s *Server) inspect(ctx context.Context, f *candidate, failure error) Repor
 	}
 	report.IsConstant = len(answers) > 1 && allEqual(answers) || report.Tried > 1 && !more.repliesDiffer()
 	s.exchange(ctx, f, row, more.samples(), &report)
-	if failure != nil && (report.Err == nil || !is[*wire.CurlFormat](f)) {
+	if failure != nil && (report.Err == nil || !f.Traits().Stated) {
 		report.Err = s.redactError(failure)
 	}
 	if report.Err != nil || report.Unread != nil {
@@ -151,7 +152,7 @@ func (s *Server) collectForReport(ctx context.Context, f *candidate, mayNeedMap 
 		f.setSamples(nil)
 		f.refusals = nil
 		t := s.reportTrial(ctx, f, n) // it includes the smaller ones, whose replies the run has
-		if !s.collect(ctx, f, t) || n >= classTrialRows || len(t.answers) < n {
+		if !s.collect(ctx, f, t) || n >= classTrialRows || len(t.Answers) < n {
 			break
 		}
 		isUnread := func(x sniff.Sample) bool {
@@ -176,30 +177,30 @@ func (s *Server) needsMoreRows(f *candidate) bool {
 }
 
 // reportTrial returns up to n training rows, or else some made-up ones.
-func (s *Server) reportTrial(ctx context.Context, f *candidate, n int) trial {
+func (s *Server) reportTrial(ctx context.Context, f *candidate, n int) ordering.Trial {
 	card := s.cardOf(f)
 	t := s.tableTrial(card, n)
 	if card.TakesFile() {
 		t = s.imageTrial(ctx, card, n)
 	}
-	if t.rows == nil {
-		t.rows = s.testRows(f, samples(s.withExamples(card.Columns)))
-		t.rows = append(t.rows, s.variedRows(card, min(n, probeRows))...)
+	if t.Rows == nil {
+		t.Rows = s.testRows(f, samples(s.withExamples(card.Columns)))
+		t.Rows = append(t.Rows, s.variedRows(card, min(n, probeRows))...)
 	}
 	return t
 }
 
 // tableTrial returns training rows as a node would get them: a feature that the table lacks is missing.
-func (s *Server) tableTrial(card ml.Card, n int) trial {
+func (s *Server) tableTrial(card ml.Card, n int) ordering.Trial {
 	lacking := s.lackingColumns(card)
 	isLacking := func(c ml.Column) bool { return slices.Contains(lacking, c.Name) }
 	known := card
 	known.Columns = slices.DeleteFunc(slices.Clone(card.Columns), isLacking)
 	t := s.trainingTrial(known, n)
-	for i := range t.rows {
+	for i := range t.Rows {
 		for j, c := range card.Columns {
 			if isLacking(c) {
-				t.rows[i] = slices.Insert(t.rows[i], j, ml.Value{})
+				t.Rows[i] = slices.Insert(t.Rows[i], j, ml.Value{})
 			}
 		}
 	}

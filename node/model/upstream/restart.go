@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"caucus/ml"
+	"caucus/node/model/upstream/naming"
 	"caucus/node/model/upstream/wire"
 )
 
@@ -57,7 +58,7 @@ func (s *Server) findFormatAgain(ctx context.Context, old *candidate, question m
 		misfit.since = before.since
 	}
 	misfit.err = fmt.Errorf("%s no longer fits its model card: %s. Restart its node", s.base.Host, change)
-	misfit.isFinal = !is[wire.Caucus](f) // reading a card again costs only one request
+	misfit.isFinal = !f.Traits().SelfDescribing // reading a card again costs only one request
 	s.failed.Store(&misfit)
 	return nil, misfit.err
 }
@@ -85,8 +86,8 @@ func (s *Server) canKeep(ctx context.Context, old *candidate) (bool, error) {
 // cardChange describes how the features or the task differ between two model cards, or returns "".
 func cardChange(before, after ml.Card) string {
 	switch {
-	case !sameOrder(before.Columns, after.Columns):
-		return fmt.Sprintf("its features are now %.200q", columnList(after))
+	case !naming.SameOrder(before.Columns, after.Columns):
+		return fmt.Sprintf("its features are now %.200q", naming.List(after))
 	case !slices.Equal(before.Labels, after.Labels) || (before.Number == nil) != (after.Number == nil):
 		return "its classes have changed"
 	}

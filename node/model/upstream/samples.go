@@ -6,6 +6,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/images"
 	"caucus/ml/table"
+	"caucus/node/model/upstream/naming"
 )
 
 // This file makes up test rows.
@@ -55,7 +56,7 @@ func category(text string) ml.Value { return ml.Text(text).WithOriginal(text) }
 // testRows returns rows, or others if the format g has other columns, with values that its schema allows.
 func (s *Server) testRows(g *candidate, rows []ml.Row) []ml.Row {
 	own := s.Card().Columns
-	isReordered := countCommon(own, g.columns) > 0 && !sameOrder(own, g.columns)
+	isReordered := naming.CountCommon(own, g.columns) > 0 && !naming.SameOrder(own, g.columns)
 	if len(g.columns) > 0 && (len(g.columns) != len(rows[0]) || isReordered) {
 		rows = samples(s.cardOf(g).Columns)
 	}

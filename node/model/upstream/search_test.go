@@ -58,7 +58,11 @@ func TestOtherRepliesDoNotHideTheFormatThatWorks(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			url, o := serve(t, listApp(other)).URL, optionsFor(t, visits())
 			o.Ordered = true
-			if f := mustOpen(t, url, o).format.Load(); f == nil || !is[wire.JSONBody](f) {
+			f := mustOpen(t, url, o).format.Load()
+			if f == nil {
+				t.Fatal("the node finds no format")
+			}
+			if _, isJSON := f.Format.(wire.JSONBody); !isJSON {
 				t.Errorf("the node uses %+v", f)
 			}
 			if r, _ := inspectTwice(t, url, o); !isExact(r) || !strings.HasPrefix(r.Request.Body, `{"features":[`) {

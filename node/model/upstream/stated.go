@@ -80,7 +80,7 @@ func (s *Server) statedRows(question ml.Row) (rows []ml.Row) {
 	if len(question) == len(card.Columns) {
 		rows = append(rows, question)
 	}
-	rows = append(rows, s.trainingTrial(card, 2).rows...) // of two classes
+	rows = append(rows, s.trainingTrial(card, 2).Rows...) // of two classes
 	return slices.Concat(rows, samples(s.withExamples(card.Columns)), s.probeRows(card))
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/table"
+	"caucus/node/model/upstream/naming"
 	"caucus/node/model/upstream/wire"
 )
 
@@ -41,7 +42,7 @@ func TestAnAppWithoutATableGetsValuesAsTyped(t *testing.T) {
 		last.Store(string(wire.ToJSON([]any{row["x"], row["age"]})))
 		return oneIf(row["x"] == 5.1)
 	})
-	m := mustOpen(t, app, Options{Labels: []string{"0", "1"}, Columns: columnsOf([]string{"x", "age"})})
+	m := mustOpen(t, app, Options{Labels: []string{"0", "1"}, Columns: naming.Columns([]string{"x", "age"})})
 	for _, c := range []struct {
 		x, age ml.Value
 		want   string

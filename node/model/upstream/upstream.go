@@ -28,6 +28,8 @@ import (
 	"caucus/ml/images"
 	"caucus/node/model/upstream/contract"
 	"caucus/node/model/upstream/curl"
+	"caucus/node/model/upstream/naming"
+	"caucus/node/model/upstream/ordering"
 	"caucus/node/model/upstream/wire"
 )
 
@@ -104,7 +106,7 @@ func connect(ctx context.Context, text string, o Options) (*Server, error) {
 	s.stated = stated
 	s.given = ml.Card{Kind: "server", Target: o.Target, Labels: o.Labels, Number: o.Number, Columns: o.Columns, Asks: wire.RemoteHost(base)}
 	if len(o.Columns) == 0 {
-		s.given.Columns = columnsOf(numbered("feature", 0, 4)) // assume the four Iris features, the most common case
+		s.given.Columns = naming.Placeholders(4) // assume the four Iris features, the most common case
 	}
 	timeout := probeTimeout
 	if o.Table != nil {
@@ -115,10 +117,10 @@ func connect(ctx context.Context, text string, o Options) (*Server, error) {
 		timeout += wire.RateLimitWait
 	}
 	s.Probe(ctx, timeout)
-	if f := s.format.Load(); f != nil && f.betterOrder != nil && !isNumbered(f.columns) {
+	if f := s.format.Load(); f != nil && f.betterOrder != nil && !naming.IsNumbered(f.columns) {
 		// Pairing inputs that have other names was a guess, so take the better one while nobody has seen the card.
 		s.given.Columns = f.betterOrder
-		f.order, f.betterOrder = rightOrder, nil
+		f.order, f.betterOrder = ordering.Right, nil
 	}
 	return s, nil
 }
@@ -145,42 +147,29 @@ func (s *Server) cardOf(f *candidate) ml.Card {
 		f = &candidate{Format: &wire.CurlFormat{}, width: len(card.Columns)} // the card needs no detection
 	}
 	if f == nil {
-		return WithNames(card, names)
+		return naming.WithNames(card, names)
 	}
 	if c, ok := f.Format.(wire.Caucus); ok {
 		card = c.Card
 		card.Asks = cmp.Or(s.given.Asks, card.Asks) // the host that gets the rows; a local Caucus node may forward them to one
 	} else if f.columns != nil {
 		card.Columns = f.pairColumns(card.Columns)
-		if isNumbered(s.given.Columns) && slices.Equal(ml.Names(f.columns), ml.Names(names.Columns)) {
+		if naming.IsNumbered(s.given.Columns) && slices.Equal(ml.Names(f.columns), ml.Names(names.Columns)) {
 			card.Columns = names.Columns // the teammate's columns have more detail, such as typical values
 		}
-	} else if isNumbered(card.Columns) {
-		card.Columns = columnsOf(numbered("feature", 0, f.width))
+	} else if naming.IsNumbered(card.Columns) {
+		card.Columns = naming.Placeholders(f.width)
 	}
 	card.Kind = f.Kind()
 	card.IgnoresInput = card.IgnoresInput || f.ignoresRow
 	if f.BatchSize() == 1 && card.Asks != "" {
 		card.MaxRows = 100 // each row costs a request, and tunnels such as ngrok limit requests
 	}
-	hasGenericNames := is[wire.OpenInference](f) && len(card.Columns) == len(names.Columns)
-	if !hasGenericNames && !CanTakeNames(card, names) {
+	hasGenericNames := f.Traits().GenericNames && len(card.Columns) == len(names.Columns)
+	if !hasGenericNames && !naming.CanTakeNames(card, names) {
 		return card
 	}
-	return WithNames(card, names)
-}
-
-// CanTakeNames reports whether the columns of a second model card fit those of card. Of placeholder names, only the
-// count is compared.
-func CanTakeNames(card, names ml.Card) bool {
-	if isNumbered(card.Columns) && len(card.Columns) == len(names.Columns) {
-		return true
-	}
-	return len(names.Columns) == 0 || countCommon(card.Columns, names.Columns) > 0
-}
-
-func sameOrder(a, b []ml.Column) bool {
-	return slices.EqualFunc(a, b, func(a, b ml.Column) bool { return ml.ColumnKey(a.Name) == ml.ColumnKey(b.Name) })
+	return naming.WithNames(card, names)
 }
 
 // Notes returns the server's current error, or else the warnings about its setup.
@@ -222,29 +211,12 @@ func (s *Server) WithNames(team ml.Card) *Server {
 	if !s.Card().HasTarget() {
 		named.names = ml.Card{} // drop the previously adopted names, which did not fit
 	}
-	named.names = WithNames(named.names, team)
+	named.names = naming.WithNames(named.names, team)
 	if s.format.Load() == nil && s.stated.request == nil {
 		named.state = &state{} // restart format detection with the new columns
 		named.problem.Store(strings.Join(s.findings(), ""))
 	}
 	return &named
-}
-
-// WithNames fills in the labels, target and column names that card lacks, from a second model card.
-func WithNames(card, names ml.Card) ml.Card {
-	if !card.HasTarget() {
-		if card.Labels = names.Labels; names.Number != nil {
-			card.Number = &ml.NumberCard{} // don't copy the teammate's error figures: they describe another model
-		}
-	}
-	sameTask := slices.Equal(card.Labels, names.Labels) && (card.Number == nil) == (names.Number == nil)
-	if card.Target == "" && sameTask { // don't copy the target name of a different task
-		card.Target = names.Target
-	}
-	if isNumbered(card.Columns) && len(names.Columns) > 0 {
-		card.Columns = names.Columns
-	}
-	return card
 }
 
 // Origin returns the URL of the server without its path.

@@ -15,6 +15,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
+	"caucus/node/model/upstream/naming"
 )
 
 var (
@@ -283,7 +284,7 @@ func TestFeaturesAreMatchedToServerFieldsByName(t *testing.T) {
 		"petal colour width b":     "width sepal petal colour",
 		"petal colour":             "width sepal petal colour",
 	} {
-		m := mustOpen(t, server.URL, Options{Labels: iris, Columns: columnsOf(strings.Fields(names))})
+		m := mustOpen(t, server.URL, Options{Labels: iris, Columns: naming.Columns(strings.Fields(names))})
 		columns := ml.Names(m.Card().Columns)
 		row := make(ml.Row, len(columns))
 		for i, name := range columns {

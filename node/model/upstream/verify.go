@@ -10,6 +10,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/model/upstream/contract"
+	"caucus/node/model/upstream/ordering"
 	"caucus/node/model/upstream/wire"
 )
 
@@ -30,11 +31,11 @@ type verification struct {
 	refusals    []error       // for the rows of verification that got one
 	latency     time.Duration // of the fastest request
 	ignoresRow  bool
-	isConstant  bool        // training rows of all classes got the same prediction
-	unfinished  string      // the check that a timeout or a rate limit has cut short, or ""
-	order       verdict     // on the columns that are sent by position
-	betterOrder []ml.Column // for wrongOrder, if one was found
-	classOrder  []string    // the classes in the order of the server's class indexes, if training rows have been tried
+	isConstant  bool             // training rows of all classes got the same prediction
+	unfinished  string           // the check that a timeout or a rate limit has cut short, or ""
+	order       ordering.Verdict // on the columns that are sent by position
+	betterOrder []ml.Column      // for ordering.Wrong, if one was found
+	classOrder  []string         // the classes in the order of the server's class indexes, if training rows have been tried
 
 	forms   map[string]contract.Form // overrides candidate.form, by column name; see verifyTypes
 	untried []string                 // columns with several possible forms, which an inspection has not tested
@@ -46,7 +47,7 @@ func (s *Server) verify(ctx context.Context, f *candidate) {
 	ctx = withTestRun(ctx)
 	needsTypes := !testRunOf(ctx).isInspection || s.dependsOnTypes(ctx, f)
 	f.numbering, f.warning = s.tryImages(ctx, f)
-	if is[wire.Caucus](f) || s.cardOf(f).TakesFile() {
+	if f.Traits().SelfDescribing || s.cardOf(f).TakesFile() {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, verifyTimeout)
@@ -66,7 +67,7 @@ func (s *Server) verify(ctx context.Context, f *candidate) {
 	if s.detected(f).Reply.Problem != "" {
 		return
 	}
-	if is[*wire.CurlFormat](f) { // its types and order are stated
+	if f.Traits().Stated { // its types and order are stated
 		f.classOrder, f.isConstant = s.verifyClasses(ctx, f)
 		return
 	}
@@ -85,7 +86,7 @@ func (s *Server) verify(ctx context.Context, f *candidate) {
 	if !f.ignoresRow && !s.ordered {
 		f.order, f.betterOrder = s.verifyOrder(ctx, f)
 	}
-	if !f.ignoresRow && f.order != wrongOrder {
+	if !f.ignoresRow && f.order != ordering.Wrong {
 		f.classOrder, f.isConstant = s.verifyClasses(ctx, f)
 	}
 }
@@ -103,7 +104,7 @@ func (s *Server) dependsOnTypes(ctx context.Context, f *candidate) bool {
 
 // askProbeRows adds samples, and clears f.ignoresRow if their answers differ. It returns false if it was interrupted.
 func (s *Server) askProbeRows(ctx context.Context, f *candidate) bool {
-	isComplete := s.collect(ctx, f, trial{rows: s.variedRows(s.cardOf(f), s.testSize(ctx, f, probeRows))})
+	isComplete := s.collect(ctx, f, ordering.Trial{Rows: s.variedRows(s.cardOf(f), s.testSize(ctx, f, probeRows))})
 	f.ignoresRow = f.ignoresRow && allEqual(s.answers(f))
 	return isComplete
 }
@@ -152,7 +153,7 @@ func (s *Server) probeRows(card ml.Card) []ml.Row { return s.variedRows(card, pr
 
 // variedRows returns n rows that should get different predictions: training rows if possible, or else a mix of extremes and midpoints.
 func (s *Server) variedRows(card ml.Card, n int) []ml.Row {
-	rows := s.trainingTrial(card, n).rows
+	rows := s.trainingTrial(card, n).Rows
 	card.Columns = s.withExamples(card.Columns)
 	extremes, random := samples(card.Columns), rand.New(rand.NewPCG(1, 2))
 	for len(rows) < n {

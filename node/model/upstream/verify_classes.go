@@ -9,6 +9,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/node/model/upstream/contract"
+	"caucus/node/model/upstream/ordering"
 	"caucus/node/model/upstream/sniff"
 )
 
@@ -23,7 +24,7 @@ const (
 // isConstant says that all rows got the same class and probabilities.
 func (s *Server) verifyClasses(ctx context.Context, f *candidate) (classes []string, isConstant bool) {
 	card := s.cardOf(f)
-	if len(card.Labels) < 2 || len(card.Labels) > maxTrialClasses || len(s.trainingTrial(card, classTrialRows).rows) < classTrialRows {
+	if len(card.Labels) < 2 || len(card.Labels) > maxTrialClasses || len(s.trainingTrial(card, classTrialRows).Rows) < classTrialRows {
 		return nil, false
 	}
 	// Each sample includes the smaller ones, and only a doubt needs the next.
@@ -53,24 +54,24 @@ type classFit struct {
 }
 
 // fitClasses predicts the rows of t. isComplete is false if it was interrupted.
-func (s *Server) fitClasses(ctx context.Context, f *candidate, t trial) (_ classFit, isComplete bool) {
+func (s *Server) fitClasses(ctx context.Context, f *candidate, t ordering.Trial) (_ classFit, isComplete bool) {
 	var predicted, truth []int
 	correct, distinct := 0, map[string]bool{}
-	for i, row := range t.rows {
+	for i, row := range t.Rows {
 		p, err := s.predictOne(ctx, f, row)
 		if isComplete = !isInterrupted(ctx, err); !isComplete {
 			break
 		}
-		if err != nil || t.answers[i].Label < 0 {
+		if err != nil || t.Answers[i].Label < 0 {
 			continue
 		}
-		predicted, truth = append(predicted, p.Label), append(truth, t.answers[i].Label)
+		predicted, truth = append(predicted, p.Label), append(truth, t.Answers[i].Label)
 		distinct[fmt.Sprint(p.Label, p.Probabilities)] = true
-		if p.Label == t.answers[i].Label {
+		if p.Label == t.Answers[i].Label {
 			correct++
 		}
 	}
-	order, matched := sniff.MatchClasses(predicted, truth, len(t.card.Labels))
+	order, matched := sniff.MatchClasses(predicted, truth, len(t.Card.Labels))
 	return classFit{order: order, gain: matched - correct, votes: len(predicted), distinct: len(distinct)}, isComplete
 }
 

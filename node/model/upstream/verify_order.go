@@ -1,7 +1,6 @@
 package upstream
 
 import (
-	"cmp"
 	"context"
 	"math"
 	"math/rand/v2"
@@ -10,6 +9,8 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/table"
+	"caucus/node/model/upstream/naming"
+	"caucus/node/model/upstream/ordering"
 )
 
 const (
@@ -19,44 +20,44 @@ const (
 
 // verifyOrder checks the columns that are sent by position. It searches for a better order on one half of some training rows,
 // and tests it on the other half: for a weak model, the best of many orders is often better by chance.
-func (s *Server) verifyOrder(ctx context.Context, f *candidate) (verdict, []ml.Column) {
+func (s *Server) verifyOrder(ctx context.Context, f *candidate) (ordering.Verdict, []ml.Column) {
 	movable := s.byPosition(f)
 	if len(movable) < 2 {
-		return untried, nil
+		return ordering.Untried, nil
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	m := untilBusy{Server: new(*s), stop: stop}
 	m.state = &state{isTrial: true} // errors for wrong orders are not the server's
 	m.format.Store(f)
-	n, _ := trialBudget(&m)
+	n, _ := ordering.Budget(&m)
 	all := s.trainingTrial(m.Card(), n)
-	if len(all.rows) < minTrialRows {
-		return untried, nil
+	if len(all.Rows) < minTrialRows {
+		return ordering.Untried, nil
 	}
-	search, holdout := all.halves()
-	given := indexes(f.width)
-	fit := search.correlation(ctx, &m, given)
-	if fit >= goodFit && isNumbered(f.columns) {
-		return rightOrder, nil
+	search, holdout := all.Halves()
+	given := ordering.Indexes(f.width)
+	fit := search.Correlation(ctx, &m, given)
+	if fit >= goodFit && naming.IsNumbered(f.columns) {
+		return ordering.Right, nil
 	}
-	better := search.improve(ctx, &m, fit, movable, commonOrders(all.card.Columns, movable))
-	holdoutFit := holdout.correlation(ctx, &m, given)
-	if better != nil && ctx.Err() == nil && isGain(holdoutFit, holdout.correlation(ctx, &m, better), len(holdout.rows)) {
-		return wrongOrder, table.Pick(all.card.Columns, better)
+	better := search.Improve(ctx, &m, fit, movable, ordering.Common(all.Card.Columns, movable))
+	holdoutFit := holdout.Correlation(ctx, &m, given)
+	if better != nil && ctx.Err() == nil && ordering.IsGain(holdoutFit, holdout.Correlation(ctx, &m, better), len(holdout.Rows)) {
+		return ordering.Wrong, table.Pick(all.Card.Columns, better)
 	}
 	fit = (fit + holdoutFit) / 2
-	best := slices.MaxFunc(all.card.Columns, func(a, b ml.Column) int { return a.Tells - b.Tells })
+	best := slices.MaxFunc(all.Card.Columns, func(a, b ml.Column) int { return a.Tells - b.Tells })
 	columnFit := math.Sqrt(float64(best.Tells) / 100)
 	switch {
 	case ctx.Err() != nil:
-		return untried, nil
-	case fit < columnFit/2 && isGain(fit, columnFit, len(all.rows)) && !s.isImbalanced():
-		return wrongOrder, nil
-	case fit < clearGain:
-		return unsure, nil
+		return ordering.Untried, nil
+	case fit < columnFit/2 && ordering.IsGain(fit, columnFit, len(all.Rows)) && !s.isImbalanced():
+		return ordering.Wrong, nil
+	case fit < ordering.ClearGain:
+		return ordering.Unsure, nil
 	}
-	return rightOrder, nil
+	return ordering.Right, nil
 }
 
 // untilBusy ends a check at the server's rate limit, where the missing votes would look like a bad fit.
@@ -82,29 +83,11 @@ func (s *Server) isImbalanced() bool {
 	return slices.ContainsFunc(counts, func(n int) bool { return 5*n > 4*s.table.Len() })
 }
 
-// isGain reports whether one correlation on n rows exceeds another by two standard errors, after Fisher's transformation.
-func isGain(before, after float64, n int) bool {
-	const limit = 0.999 // the transformation of 1 is infinite
-	return math.Atanh(min(after, limit))-math.Atanh(min(before, limit)) > 2*math.Sqrt(2/float64(n-3))
-}
-
-// commonOrders returns orders that a few swaps would not reach: alphabetical, reversed, and shifted by one.
-func commonOrders(columns []ml.Column, movable []int) [][]int {
-	n := len(columns)
-	if len(movable) < n || n < 3 {
-		return nil
-	}
-	sorted, reversed := indexes(n), indexes(n)
-	slices.SortFunc(sorted, func(a, b int) int { return cmp.Compare(columns[a].Name, columns[b].Name) })
-	slices.Reverse(reversed)
-	return [][]int{sorted, reversed, append(indexes(n)[1:], 0), append([]int{n - 1}, indexes(n-1)...)}
-}
-
 // trainingTrial returns up to n training rows with the card's columns, and their targets. It has no rows if the server is on
 // another host, or the table lacks a column.
-func (s *Server) trainingTrial(card ml.Card, n int) trial {
-	t := trial{card: card.Canonical()}
-	t.card.Columns = card.Columns
+func (s *Server) trainingTrial(card ml.Card, n int) ordering.Trial {
+	t := ordering.Trial{Card: card.Canonical()}
+	t.Card.Columns = card.Columns
 	if s.table == nil || card.Asks != "" {
 		return t
 	}
@@ -127,15 +110,15 @@ func (s *Server) trainingTrial(card ml.Card, n int) trial {
 		for _, c := range others {
 			row = append(row, c.Cell(i))
 		}
-		t.rows = append(t.rows, table.Pick(row, columns))
+		t.Rows = append(t.Rows, table.Pick(row, columns))
 		if s.table.Numbers != nil {
-			t.answers = append(t.answers, ml.Prediction{Number: s.table.Numbers[i]})
+			t.Answers = append(t.Answers, ml.Prediction{Number: s.table.Numbers[i]})
 		} else {
-			class := t.card.Label(s.table.TargetText(i))
-			t.answers = append(t.answers, ml.Prediction{Label: ml.MatchLabel(t.card.Labels, class)})
+			class := t.Card.Label(s.table.TargetText(i))
+			t.Answers = append(t.Answers, ml.Prediction{Label: ml.MatchLabel(t.Card.Labels, class)})
 		}
 	}
-	t.rows = card.ReadTexts(t.rows)
+	t.Rows = card.ReadTexts(t.Rows)
 	return t
 }
 
@@ -158,9 +141,4 @@ func alternateClasses[C comparable](rows []int, classOf func(row int) C) {
 		seen[classOf(i)]++
 	}
 	slices.SortFunc(rows, func(a, b int) int { return rank[a] - rank[b] })
-}
-
-func (t trial) halves() (first, second trial) {
-	half := len(t.rows) / 2
-	return trial{t.card, t.rows[:half], t.answers[:half]}, trial{t.card, t.rows[half:], t.answers[half:]}
 }

@@ -8,6 +8,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/model/upstream/contract"
+	"caucus/node/model/upstream/ordering"
 	"caucus/node/model/upstream/sniff"
 )
 
@@ -21,10 +22,10 @@ func (t *typeTrial) search(ctx context.Context, columns []*columnTrial) {
 		t.budget += maxSearchRequests
 	}
 	known := t.server.trainingTrial(card, searchRows)
-	for i, row := range known.rows {
-		t.compareForms(ctx, columns, row, &known.answers[i])
+	for i, row := range known.Rows {
+		t.compareForms(ctx, columns, row, &known.Answers[i])
 	}
-	if known.rows == nil {
+	if known.Rows == nil {
 		for _, row := range typicalRows(card, columns) {
 			t.compareForms(ctx, columns, row, nil)
 		}
@@ -93,7 +94,7 @@ func (t *typeTrial) record(ctx context.Context, c *columnTrial, row ml.Row, gain
 
 // typicalRows returns random rows near the card's typical values, with the cells of the columns on trial.
 func typicalRows(card ml.Card, columns []*columnTrial) []ml.Row {
-	rows, extremes := syntheticRows(Teammate{Card: card}, searchRows), samples(card.Columns)
+	rows, extremes := ordering.SyntheticRows(card, nil, searchRows), samples(card.Columns)
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, row := range rows {
 		for j, c := range card.Columns {

@@ -14,6 +14,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
+	"caucus/node/model/upstream/naming"
 	"caucus/node/model/upstream/sniff"
 	"caucus/node/model/upstream/wire"
 	"caucus/tests/simulation"
@@ -267,7 +268,7 @@ func TestAClosedPortDoesNotRespond(t *testing.T) {
 
 func TestAnAppWithDefaultsAdoptsTheFeaturesOfItsTeam(t *testing.T) {
 	for _, names := range []string{"a wait", "a wait b c", "a wait b c d e"} {
-		team := ml.Card{Labels: []string{"leaves", "stays"}, Columns: columnsOf(strings.Fields(names))}
+		team := ml.Card{Labels: []string{"leaves", "stays"}, Columns: naming.Columns(strings.Fields(names))}
 		team.Columns[1].Max = 100
 		own := mustOpen(t, serve(t, waitApp("wait", soundModel)).URL, Options{})
 		m, note := Adopt(t.Context(), own, []Teammate{{Name: "ana", Card: team}})

@@ -52,7 +52,7 @@ func (s *Server) verifyTypes(ctx context.Context, f *candidate, maySend bool) {
 		t.isOver = true
 	}
 	rows := s.probeRows(card)
-	sample := append(s.trainingTrial(card, typeSampleRows).rows, rows...)
+	sample := append(s.trainingTrial(card, typeSampleRows).Rows, rows...)
 	detected := map[string]contract.Form{}
 	for j, c := range card.Columns {
 		if table.AreBools(c.Values) { // formOf has another default once f.forms is set
@@ -186,7 +186,7 @@ func (t *typeTrial) distinct(c *columnTrial, forms ...contract.Form) (kept []con
 // spell returns values as the server gets them.
 func (t *typeTrial) spell(values []any) (sent string) {
 	for _, value := range values {
-		if is[wire.Query](t.format) { // a URL has no types
+		if t.format.Traits().TextOnly {
 			value = wire.TextOf(value)
 		}
 		sent += fmt.Sprintf("%s,", wire.ToJSON(value))

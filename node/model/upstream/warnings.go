@@ -8,8 +8,9 @@ import (
 	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/api/shell"
+	"caucus/node/model/upstream/naming"
+	"caucus/node/model/upstream/ordering"
 	"caucus/node/model/upstream/sniff"
-	"caucus/node/model/upstream/wire"
 )
 
 // warnings describes what verify has found: the cause, and the flag that fixes it.
@@ -111,16 +112,16 @@ func misorderedReason(f *candidate) string {
 
 func (s *Server) orderWarning(f *candidate) string {
 	switch {
-	case s.ordered || f.order == rightOrder:
+	case s.ordered || f.order == ordering.Right:
 		return ""
 	case f.betterOrder != nil:
 		return misorderedReason(f)
-	case !isNumbered(f.columns):
+	case !naming.IsNumbered(f.columns):
 		return s.Pairing()
-	case f.order == wrongOrder:
+	case f.order == ordering.Wrong:
 		return "the server reads features by position, and predicts your table far worse than a single feature does. " +
 			"Check the order of its features (--feature-names) and classes (--label-names)"
-	case f.order == untried && s.table != nil && len(s.byPosition(f)) > 1:
+	case f.order == ordering.Untried && s.table != nil && len(s.byPosition(f)) > 1:
 		return "the feature order is not verified: the server gets your table's order. " +
 			"Confirm or change it with --feature-names"
 	}
@@ -158,7 +159,7 @@ func (s *Server) typeWarning(f *candidate) string {
 
 // isConstantNumber reports whether a stated request got one number for all test rows. One class would not be unusual.
 func (s *Server) isConstantNumber(f *candidate) bool {
-	if !is[*wire.CurlFormat](f) || s.cardOf(f).Number == nil && s.stated.reply.Scale == 0 {
+	if !f.Traits().Stated || s.cardOf(f).Number == nil && s.stated.reply.Scale == 0 {
 		return false
 	}
 	answers := s.answers(f)

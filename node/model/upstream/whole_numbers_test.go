@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"caucus/ml"
+	"caucus/node/model/upstream/naming"
 )
 
 func TestAppThatRefusesFractionsGetsItsStatedNames(t *testing.T) {
@@ -19,7 +20,7 @@ func TestAppThatRefusesFractionsGetsItsStatedNames(t *testing.T) {
 		}
 		fmt.Fprintf(w, `{"prediction":%d}`, 100*rooms)
 	})
-	stated := Options{Number: &ml.NumberCard{}, Columns: columnsOf([]string{"area", "rooms"}), Ordered: true}
+	stated := Options{Number: &ml.NumberCard{}, Columns: naming.Columns([]string{"area", "rooms"}), Ordered: true}
 	m := mustOpen(t, app.URL, stated)
 	p, err := m.Predict(t.Context(), []ml.Row{numbers(50.5, 2), numbers(80, 3)})
 	if err != nil || p[0].Number != 200 || p[1].Number != 300 {
