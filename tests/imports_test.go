@@ -21,7 +21,7 @@ var layers = [][]string{
 	{"node/model/upstream/curl", "node/model/upstream/naming"},
 	{"node/model/upstream/wire"},
 	{"node/model/upstream/contract"}, // the executor knows nothing of detection
-	{"node/model/upstream/sniff", "node/model/upstream/ordering"},
+	{"node/model/upstream/sniff", "node/model/upstream/formats", "node/model/upstream/ordering"},
 	{"node/model"},
 	{"node/vote"},
 	{"node/team"},

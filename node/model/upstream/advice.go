@@ -11,6 +11,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/model/upstream/contract"
+	"caucus/node/model/upstream/formats"
 	"caucus/node/model/upstream/naming"
 	"caucus/node/model/upstream/wire"
 )
@@ -40,7 +41,7 @@ func (l *attemptLog) addAnswered(f *candidate) {
 
 // logRefusal records the refusal of f, and returns the most telling one. best is that of the earlier formats, or nil.
 func (s *Server) logRefusal(log *attemptLog, f *candidate, no, best *wire.Refusal) *wire.Refusal {
-	if f.fields != nil && no.Kind > wire.NoRoute {
+	if f.Fields != nil && no.Kind > wire.NoRoute {
 		no.Kind = max(no.Kind, wire.Explained) // rank this error higher: the request followed the server's own schema
 	}
 	if best == nil || s.tellsMore(f, no, log, best) {
@@ -48,7 +49,7 @@ func (s *Server) logRefusal(log *attemptLog, f *candidate, no, best *wire.Refusa
 		log.refused = f
 	}
 	log.addAnswered(f)
-	if naming.SameOrder(f.columns, s.Card().Columns) {
+	if naming.SameOrder(f.Columns, s.Card().Columns) {
 		log.reasons[no.Reason] = true
 	}
 	return best
@@ -58,17 +59,17 @@ func (s *Server) logRefusal(log *attemptLog, f *candidate, no, best *wire.Refusa
 // prefers a request with the user's column names, and then an error that no earlier request has got: the first probes
 // fail for their content type, and a new error comes from deeper in the app.
 func (s *Server) tellsMore(f *candidate, no *wire.Refusal, log *attemptLog, best *wire.Refusal) bool {
-	if no.Kind != best.Kind || log.refused.fields != nil {
+	if no.Kind != best.Kind || log.refused.Fields != nil {
 		return no.Kind > best.Kind
 	}
 	if isWrongContentType(no) || isWrongContentType(best) {
 		return !isWrongContentType(no)
 	}
 	own := s.Card().Columns
-	if naming.IsNumbered(own) || !f.Traits().Flat || !naming.SameOrder(f.columns, own) {
+	if naming.IsNumbered(own) || !f.Traits().Flat || !naming.SameOrder(f.Columns, own) {
 		return false
 	}
-	return !naming.SameOrder(log.refused.columns, own) || !log.reasons[no.Reason]
+	return !naming.SameOrder(log.refused.Columns, own) || !log.reasons[no.Reason]
 }
 
 func (s *Server) notUnderstood(ctx context.Context, no *wire.Refusal) error {
@@ -80,7 +81,7 @@ func (s *Server) notUnderstood(ctx context.Context, no *wire.Refusal) error {
 
 // wantsCodes checks whether the server accepts the refused rows once their categories are replaced by numbers. If so, it
 // returns a refusal with advice, because only the model's owner knows the right encoding. Otherwise it returns nil.
-func (s *Server) wantsCodes(ctx context.Context, refused []candidate, rows []ml.Row) *wire.Refusal {
+func (s *Server) wantsCodes(ctx context.Context, refused []formats.Candidate, rows []ml.Row) *wire.Refusal {
 	var names []string
 	coded := ml.CloneRows(rows)
 	for j, c := range s.Card().Columns {
@@ -95,7 +96,7 @@ func (s *Server) wantsCodes(ctx context.Context, refused []candidate, rows []ml.
 	if names == nil {
 		return nil
 	}
-	works, _, _ := s.choose(ctx, withForm(contract.AsParsed, refused), coded)
+	works, _, _ := s.choose(ctx, formats.WithForm(contract.AsParsed, refused), coded)
 	if works == nil {
 		return nil
 	}
@@ -137,8 +138,7 @@ func (s *Server) advise(ctx context.Context, no *wire.Refusal) error {
 
 // routeHint lists the routes that the server describes. They are not tried, since one might retrain or delete the model.
 func (s *Server) routeHint(ctx context.Context) string {
-	spec := readOpenAPI(ctx, s.base, "/openapi.json")
-	if routes := spec.postRoutes(); routes != nil {
+	if routes := s.metadata(ctx).PostRoutes(ctx); routes != nil {
 		return fmt.Sprintf(". It has %.200s", strings.Join(routes, ", "))
 	}
 	if s.stated.isRoot {

@@ -16,6 +16,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/ml/train"
+	"caucus/node/model/upstream/formats"
 	"caucus/node/model/upstream/naming"
 	"caucus/node/model/upstream/ordering"
 	"caucus/node/model/upstream/wire"
@@ -70,7 +71,7 @@ func (app fittedApp) judge(t *testing.T, o Options) (warns, abstains bool) {
 	inputs := o.Table.Inputs()
 	s := &Server{base: wire.Endpoint{URL: &url.URL{}}, state: &state{}, SendCounter: &SendCounter{}, table: o.Table}
 	s.given, s.tableInputs = ml.Card{Labels: o.Labels, Columns: o.Columns}, func() []ml.Input { return inputs }
-	f := &candidate{Format: app}
+	f := &candidate{Candidate: formats.Candidate{Format: app}}
 	if _, err := s.test(t.Context(), f, samples(o.Columns)); err != nil {
 		t.Fatal(err)
 	}

@@ -2,7 +2,6 @@ package upstream
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"sync"
@@ -78,10 +77,10 @@ func (s *Server) needsOnlySelector(ctx context.Context, f *candidate) bool {
 	if card := s.cardOf(f); card.TakesFile() {
 		const pictures = 4
 		s.collect(ctx, &more, s.imageTrial(ctx, card, pictures))
-	} else if !hasRealNames(f) || f.samples()[0].Reply.IsPage() {
+	} else if !f.HasRealNames() || f.samples()[0].Reply.IsPage() {
 		return false
 	}
-	if f.fields == nil && !more.repliesDiffer() {
+	if f.Fields == nil && !more.repliesDiffer() {
 		return false
 	}
 	s.collectForReport(ctx, &more, true)
@@ -100,17 +99,4 @@ func (s *Server) sendOnce(ctx context.Context, f *candidate, b wire.Batch) (wire
 		}
 	}
 	return testRunOf(ctx).Do(ctx, key, func(ctx context.Context) (wire.Reply, error) { return s.sendOne(ctx, f, b) })
-}
-
-// fetchMetadata decodes a JSON document in which a server describes itself. With a nil body, the request is a GET.
-func fetchMetadata(ctx context.Context, base wire.Endpoint, address string, body, into any) error {
-	reply, err := testRunOf(ctx).Do(ctx, address, func(ctx context.Context) (wire.Reply, error) {
-		var document json.RawMessage
-		err := base.Call(ctx, address, "", body, &document)
-		return wire.NewReply(document), err
-	})
-	if err == nil && json.Unmarshal([]byte(reply.Text()), into) != nil {
-		return wire.Refuse("the response of %s is not the expected JSON", base.Host)
-	}
-	return err
 }

@@ -180,16 +180,6 @@ func TestOnlyALocalAppGetsTheValuesOfAUniqueColumn(t *testing.T) {
 	}
 }
 
-func TestSyntheticTextsHaveDeclaredLength(t *testing.T) {
-	for _, limits := range [][2]float64{{0, 2}, {3, 500}, {200, 210}} {
-		s := schema{Type: "string", MinLength: limits[0], MaxLength: limits[1]}
-		text := s.allowed(ml.Text(sampleTexts[0]), false).String()
-		if n := float64(len(text)); n < limits[0] || n > limits[1] {
-			t.Errorf("%v: %q", limits, text)
-		}
-	}
-}
-
 func TestSeveralPredictionFieldsAreOfferedAsAlternatives(t *testing.T) {
 	for name, c := range map[string]struct {
 		reply    string

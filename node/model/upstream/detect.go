@@ -5,12 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 	"time"
 
 	"caucus/ml"
 	"caucus/node/model/upstream/contract"
+	"caucus/node/model/upstream/formats"
 	"caucus/node/model/upstream/naming"
 	"caucus/node/model/upstream/sniff"
 	"caucus/node/model/upstream/wire"
@@ -19,11 +19,11 @@ import (
 // A failure records a format detection in which the server was reachable, but refused every format.
 type failure struct {
 	err       error
-	since, at time.Time   // times of the first and the latest failed detection
-	retryable []candidate // formats that may have failed only because of the synthetic values
-	realRows  int         // number of real rows sent so far to detect the format
-	outages   int64       // health.outages after the latest detection
-	isFinal   bool        // only a restart of the server or the node can help
+	since, at time.Time           // times of the first and the latest failed detection
+	retryable []formats.Candidate // formats that may have failed only because of the synthetic values
+	realRows  int                 // number of real rows sent so far to detect the format
+	outages   int64               // health.outages after the latest detection
+	isFinal   bool                // only a restart of the server or the node can help
 }
 
 // maxRealRows limits the real rows used for format detection. One is too few: it may be unusual or have missing values.
@@ -123,13 +123,10 @@ func (s *Server) searchFormat(ctx context.Context, question ml.Row) (*candidate,
 
 // tryFormats sends rows in each format that the server describes, then in the common ones, and returns one that works. On
 // failure, retryable lists the formats that may still work with other values.
-func (s *Server) tryFormats(ctx context.Context, rows []ml.Row) (_ *candidate, retryable []candidate, _ error) {
-	switch c, err := findCard(ctx, s.base); {
+func (s *Server) tryFormats(ctx context.Context, rows []ml.Row) (_ *candidate, retryable []formats.Candidate, _ error) {
+	switch c, err := s.metadata(ctx).Caucus(ctx, s.given.Labels); {
 	case err == nil:
-		if !c.Card.HasTarget() { // a notebook's picture model may lack labels; use those from Options
-			c.Card.Labels = s.given.Labels
-		}
-		f := &candidate{Format: c, columns: c.Card.Columns, width: len(c.Card.Columns)}
+		f := &candidate{Candidate: c, width: len(c.Columns)}
 		f.setSamples(nil)
 		return f, nil, nil
 	case wire.AsRefusal(err) == nil || wire.AsRefusal(err).Busy:
@@ -139,23 +136,17 @@ func (s *Server) tryFormats(ctx context.Context, rows []ml.Row) (_ *candidate, r
 	if s.Card().TakesFile() {
 		return s.tryUploads(ctx, nil)
 	}
-	spellings := s.spellings()
-	all := slices.Concat(
-		findGradio(ctx, s.base),
-		findOpenAPI(ctx, s.base, columns),
-		findOpenInference(ctx, s.base, spellings),
-		commonFormats(spellings, findServing(ctx, s.base)),
-	)
-	best, retryable, reason := s.choose(ctx, withFixedFields(s.base.URL, all), rows)
+	all := s.metadata(ctx).Candidates(ctx, columns, s.spellings())
+	best, retryable, reason := s.choose(ctx, all, rows)
 	if best == nil && reason.Kind == wire.NoRoute && s.stated.isRoot {
-		if atRoot := findOpenAPIAtRoot(ctx, s.base, columns); atRoot != nil {
+		if atRoot := s.metadata(ctx).AtRoot(ctx, columns); atRoot != nil {
 			s.attempts.Store(nil) // they found no route
-			best, retryable, reason = s.choose(ctx, withFixedFields(s.base.URL, atRoot), rows)
+			best, retryable, reason = s.choose(ctx, atRoot, rows)
 		}
 	}
 	retry := func(form contract.Form) {
 		var no *wire.Refusal
-		best, _, no = s.choose(ctx, withForm(form, retryable), rows)
+		best, _, no = s.choose(ctx, formats.WithForm(form, retryable), rows)
 		if no != nil && no.Busy {
 			reason = no
 		}
@@ -169,7 +160,7 @@ func (s *Server) tryFormats(ctx context.Context, rows []ml.Row) (_ *candidate, r
 	if best == nil && !reason.Busy && slices.ContainsFunc(columns, s.mayBeText) {
 		retry(contract.AsText)
 	}
-	wantsPicture := best != nil && len(best.fields) == 1 && isImageField(best.fields[0].Name)
+	wantsPicture := best != nil && len(best.Fields) == 1 && formats.IsImageField(best.Fields[0].Name)
 	if naming.IsNumbered(columns) && (wantsPicture || best == nil && !reason.Busy) { // no column names, so it may take pictures
 		forPictures, _, _ := s.tryUploads(ctx, nil)
 		best = cmp.Or(forPictures, best)
@@ -194,15 +185,15 @@ func (s *Server) tryFormats(ctx context.Context, rows []ml.Row) (_ *candidate, r
 // choose tries the request formats and returns one that works. It prefers one that gets different answers for different
 // rows, because a server may ignore unknown fields and predict from its defaults. If none works, it returns the formats
 // whose URL exists but rejected the request, and the most informative error.
-func (s *Server) choose(ctx context.Context, all []candidate, rows []ml.Row) (_ *candidate, refused []candidate, reason *wire.Refusal) {
+func (s *Server) choose(ctx context.Context, all []formats.Candidate, rows []ml.Row) (_ *candidate, refused []formats.Candidate, reason *wire.Refusal) {
 	var same []*candidate
 	var retryable *candidate
 	attempts := attemptLog{reasons: map[string]bool{}}
 	ignoreFieldErrors := s.Card().TakesFile() // once true, field names in error replies are ignored; a picture model needs none
 	for i := 0; i < len(all); i++ {
-		g := all[i]
+		g := candidate{Candidate: all[i]}
 		differ, err := s.test(ctx, &g, rows)
-		if err == nil && (differ || len(rows) == 1 || g.fields != nil) {
+		if err == nil && (differ || len(rows) == 1 || g.Fields != nil) {
 			return &g, nil, nil
 		}
 		if err == nil {
@@ -220,7 +211,7 @@ func (s *Server) choose(ctx context.Context, all []candidate, rows []ml.Row) (_ 
 		if isWrongContentType(no) {
 			no.Kind = wire.StatusOnly
 		}
-		if g.wantsRealRows(no) {
+		if g.WantsRealRows(no) {
 			retryable = cmp.Or(retryable, &g)
 		}
 		reason = s.logRefusal(&attempts, &g, no, reason)
@@ -228,9 +219,9 @@ func (s *Server) choose(ctx context.Context, all []candidate, rows []ml.Row) (_ 
 			s.attempts.Store(&attemptLog{refused: &g, isCutShort: true})
 			return nil, all[i : i+1], no
 		}
-		if next := g.describedBy(no, s.Card().Columns); next != nil && !ignoreFieldErrors {
+		if next := g.DescribedBy(no, s.Card().Columns); next != nil && !ignoreFieldErrors {
 			ignoreFieldErrors = true
-			all = slices.Insert(all, i+1, withFixedFields(s.base.URL, next)...)
+			all = slices.Insert(all, i+1, formats.WithFixedFields(s.base.URL, next)...)
 		}
 	}
 	if reason != nil {
@@ -252,23 +243,6 @@ func (s *Server) choose(ctx context.Context, all []candidate, rows []ml.Row) (_ 
 	return best, refused, reason
 }
 
-// describedBy returns the format to try next if the refusal of f lists the fields, as those of FastAPI and MLflow do.
-func (f candidate) describedBy(no *wire.Refusal, own []ml.Column) []candidate {
-	m, isMLflow := f.Format.(wire.MLflow)
-	signature := signatureIn(no.Body)
-	missing := missingFields(no)
-	switch {
-	case isMLflow && signature != nil:
-		return []candidate{withSignature(m, signature, own)}
-	case len(missing) < 2:
-		return nil
-	case missing[len(missing)-1].In == "query":
-		_, isJSON := f.Format.(wire.JSONBody)
-		return []candidate{byName(wire.Query{Post: isJSON}, missing, own)}
-	}
-	return []candidate{byName(wire.JSONBody{}, missing, own)}
-}
-
 // chooseAmongConstant returns the most plausible of the formats that got one answer for all rows, or nil if there are none.
 // It prefers one whose values the server reads, and then one with the user's column names.
 func (s *Server) chooseAmongConstant(ctx context.Context, all []*candidate) *candidate {
@@ -284,20 +258,9 @@ func (s *Server) chooseAmongConstant(ctx context.Context, all []*candidate) *can
 		return !ignores
 	})
 	if i < 0 {
-		i = slices.IndexFunc(all, func(f *candidate) bool { return naming.SameOrder(f.columns, s.Card().Columns) })
+		i = slices.IndexFunc(all, func(f *candidate) bool { return naming.SameOrder(f.Columns, s.Card().Columns) })
 	}
 	return all[max(i, 0)]
-}
-
-// wantsRealRows reports whether the format is probably right although the server refused it: the request followed the
-// server's own schema, so the server may have rejected only the synthetic values.
-func (f candidate) wantsRealRows(no *wire.Refusal) bool {
-	if f.fields == nil || missingFields(no) != nil {
-		return false
-	}
-	guessed := slices.ContainsFunc(f.fields, func(in field) bool { return in.Required && in.Schema.Type == "string" && in.Schema.Enum == nil })
-	return no.Status == http.StatusUnprocessableEntity || no.Status == http.StatusBadRequest ||
-		guessed && (no.Status == http.StatusInternalServerError || no.Status == 0 && no.Kind == wire.Explained)
 }
 
 // test sends each row in format g and reports whether the answers differ. It fails if any row gets no usable answer.

@@ -11,7 +11,7 @@ import (
 
 // echoWarning names the fields that an app reads under another spelling than it gets, if its replies show that.
 func echoWarning(f *candidate) string {
-	names := ml.Names(f.columns)
+	names := ml.Names(f.Columns)
 	ignored := sniff.EchoedDefaults(f.samples(), names)
 	var sent, read []string
 	corrected := slices.Clone(names)

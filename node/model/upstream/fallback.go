@@ -2,20 +2,21 @@ package upstream
 
 import (
 	"context"
-	"reflect"
 	"slices"
 
 	"caucus/ml"
 	"caucus/node/model/upstream/contract"
+	"caucus/node/model/upstream/formats"
 	"caucus/node/model/upstream/naming"
 	"caucus/node/model/upstream/wire"
 )
 
 // tryRealisticRows is the last resort for a server that has refused the made-up rows in all formats. It returns the first
 // format that votes on realistic rows, or a more telling refusal, or neither.
-func (s *Server) tryRealisticRows(ctx context.Context, refused []candidate, madeUp []ml.Row) (*candidate, *wire.Refusal) {
-	for i, likely := range refused {
-		if !hasRealNames(&likely) {
+func (s *Server) tryRealisticRows(ctx context.Context, refused []formats.Candidate, madeUp []ml.Row) (*candidate, *wire.Refusal) {
+	for i, c := range refused {
+		likely := candidate{Candidate: c}
+		if !likely.HasRealNames() {
 			continue
 		}
 		_, err := s.test(ctx, &likely, madeUp) // the run has these replies
@@ -30,7 +31,8 @@ func (s *Server) tryRealisticRows(ctx context.Context, refused []candidate, made
 		if err != nil && (wasAnswered || len(likely.samples()) < len(madeUp)) {
 			continue // teammates must not see this error, which may quote a training row
 		}
-		for _, f := range refused[:i+1] { // a user's row would get the first that works
+		for _, c := range refused[:i+1] { // a user's row would get the first that works
+			f := candidate{Candidate: c}
 			if err := s.testRealistic(ctx, &f); err == nil {
 				return &f, nil
 			} else if isInterrupted(ctx, err) {
@@ -45,32 +47,19 @@ func (s *Server) tryRealisticRows(ctx context.Context, refused []candidate, made
 
 // refusesOnlyOwnNames reports whether the server takes a request with placeholder names, but refuses the same one with
 // those of the features. Then it reads these names, and objects to the made-up values, such as 3.5 rooms.
-func (s *Server) refusesOnlyOwnNames(accepted []*candidate, refused []candidate) bool {
+func (s *Server) refusesOnlyOwnNames(accepted []*candidate, refused []formats.Candidate) bool {
 	for _, f := range refused {
-		if !hasRealNames(&f) || !naming.SameOrder(f.columns, s.Card().Columns) {
+		if !f.HasRealNames() || !naming.SameOrder(f.Columns, s.Card().Columns) {
 			continue
 		}
 		isTwin := func(other *candidate) bool {
-			return naming.IsNumbered(other.columns) && reflect.DeepEqual(withoutNames(other.Format), withoutNames(f.Format))
+			return naming.IsNumbered(other.Columns) && f.DiffersOnlyInNames(other.Candidate)
 		}
 		if slices.ContainsFunc(accepted, isTwin) {
 			return true
 		}
 	}
 	return false
-}
-
-// withoutNames returns a query or a JSON body without its field names, and other formats unchanged.
-func withoutNames(format wire.Format) wire.Format {
-	switch f := format.(type) {
-	case wire.Query:
-		f.Names = nil
-		return f
-	case wire.JSONBody:
-		f.Names = nil
-		return f
-	}
-	return format
 }
 
 // testRealistic tests f with training rows if the server is local, and otherwise with sentences for texts.

@@ -1,7 +1,6 @@
 package upstream
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -37,7 +36,7 @@ func (s *Server) input(f *candidate, j int, column ml.Column, form contract.Form
 	case form == contract.AsParsed:
 		in = ml.Input{}
 	}
-	return contract.Input{Column: column, Type: f.declaredInput(j, in), Form: form}
+	return contract.Input{Column: column, Type: f.DeclaredInput(j, in), Form: form}
 }
 
 func (s *Server) formOf(f *candidate, j int, c ml.Column) contract.Form {
@@ -45,9 +44,9 @@ func (s *Server) formOf(f *candidate, j int, c ml.Column) contract.Form {
 		return form
 	}
 	switch {
-	case f.form == contract.AsParsed, f.form == contract.AsText && s.mayBeText(c):
-		return f.form
-	case s.table == nil && table.AreBools(c.Values) && f.forms != nil && !f.declares(j): // the names came after the type trial
+	case f.Form == contract.AsParsed, f.Form == contract.AsText && s.mayBeText(c):
+		return f.Form
+	case s.table == nil && table.AreBools(c.Values) && f.forms != nil && !f.Declares(j): // the names came after the type trial
 		return contract.AsParsed
 	case s.table == nil && c.Values != nil: // as the teammate's card spells its categories
 		return contract.AsTrimmed
@@ -90,37 +89,6 @@ func (s *Server) tableIndex(c ml.Column) int {
 	return ml.Card{Columns: s.table.Columns}.Find(c.Name)
 }
 
-var schemaTypes = map[string]ml.Type{"boolean": ml.TypeBool, "integer": ml.TypeInteger, "number": ml.TypeFloat, "string": ml.TypeString}
-
-// declares reports whether the server declares a type for column j.
-func (f *candidate) declares(j int) bool { return f.declaredInput(j, ml.Input{}).Type != ml.TypeAny }
-
-// declaredInput overrides in with what the server declares for column j.
-func (f *candidate) declaredInput(j int, in ml.Input) ml.Input {
-	if m, ok := f.Format.(wire.OpenInference); ok {
-		in.Type = cmp.Or(m.DeclaredType(j), in.Type)
-	}
-	if j >= len(f.fields) {
-		return in
-	}
-	s := f.fields[j].Schema
-	if categories := s.categories(); categories != nil && len(categories) == len(s.Enum) {
-		return ml.NewInput(ml.TypeString, categories)
-	}
-	name, _ := s.Type.(string)
-	in.Type = cmp.Or(schemaTypes[name], in.Type)
-	return in
-}
-
-// withForm returns variants of the formats that send cells in another form. AsText applies only where mayBeText.
-func withForm(form contract.Form, formats []candidate) []candidate {
-	formats = slices.Clone(formats)
-	for i := range formats {
-		formats[i].form = form
-	}
-	return formats
-}
-
 // isSentAsParsed reports whether AsParsed would make no difference for row.
 func (s *Server) isSentAsParsed(row ml.Row) bool {
 	for j, c := range s.Card().Columns {
@@ -138,7 +106,7 @@ func (s *Server) Withheld() string {
 		return s.stated.request.note()
 	}
 	f := s.format.Load()
-	if s.table == nil || s.ordered || f != nil && (f.fields != nil || f.Traits().SelfDescribing || naming.IsNumbered(f.columns)) {
+	if s.table == nil || s.ordered || f != nil && (f.Fields != nil || f.Traits().SelfDescribing || naming.IsNumbered(f.Columns)) {
 		return ""
 	}
 	var names []string

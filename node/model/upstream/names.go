@@ -116,7 +116,7 @@ func isPositional(ctx context.Context, m ml.Model) bool {
 	}
 	if m, ok := m.(*Server); ok {
 		m.Probe(ctx, probeTimeout)
-		if f := m.format.Load(); f == nil || !naming.IsNumbered(f.columns) {
+		if f := m.format.Load(); f == nil || !naming.IsNumbered(f.Columns) {
 			return false // the server takes named columns, or no request has worked yet, perhaps for lack of names
 		}
 	}

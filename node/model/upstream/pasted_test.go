@@ -38,7 +38,7 @@ func TestBracesThatNameNoFeatureAreLiteralInAURL(t *testing.T) {
 		lengthApp("GET", "feature2")(w, r)
 	})
 	unnamed := Options{Labels: []string{"a", "b", "c"}}
-	named := Options{Labels: unnamed.Labels, Columns: naming.Columns(irisNames[0])}
+	named := Options{Labels: unnamed.Labels, Columns: naming.Columns([]string{"sepal_length", "sepal_width", "petal_length", "petal_width"})}
 	for _, o := range []Options{unnamed, named} {
 		m := mustOpen(t, app.URL+"/predict?t={{x}}", o)
 		votes, err := m.Predict(t.Context(), flowers[2:])

@@ -186,7 +186,7 @@ func (s *Server) checkSamples(f *candidate) (differ bool, err error) {
 	// While the classes are unknown, an answer cannot be checked against them. One with several words may be an error
 	// message, so reject it if it is long or the same for all rows. Detection runs again once the classes are known.
 	label := answers[0].Label
-	isUnchecked := !card.HasTarget() && f.fields == nil && s.stated.reply.Values == nil
+	isUnchecked := !card.HasTarget() && f.Fields == nil && s.stated.reply.Values == nil
 	isSentence := strings.ContainsAny(label, " '")
 	if isUnchecked && isSentence && (!differ || len(label) > 60) {
 		return false, wire.Refuse("the server returned %.200q", label)

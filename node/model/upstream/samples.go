@@ -56,15 +56,13 @@ func category(text string) ml.Value { return ml.Text(text).WithOriginal(text) }
 // testRows returns rows, or others if the format g has other columns, with values that its schema allows.
 func (s *Server) testRows(g *candidate, rows []ml.Row) []ml.Row {
 	own := s.Card().Columns
-	isReordered := naming.CountCommon(own, g.columns) > 0 && !naming.SameOrder(own, g.columns)
-	if len(g.columns) > 0 && (len(g.columns) != len(rows[0]) || isReordered) {
+	isReordered := naming.CountCommon(own, g.Columns) > 0 && !naming.SameOrder(own, g.Columns)
+	if len(g.Columns) > 0 && (len(g.Columns) != len(rows[0]) || isReordered) {
 		rows = samples(s.cardOf(g).Columns)
 	}
 	rows = ml.CloneRows(rows)
 	for i, row := range rows {
-		for j, f := range g.fields {
-			row[j] = f.Schema.allowed(row[j], i > 0)
-		}
+		g.Fields.Fit(row, i > 0)
 	}
 	return rows
 }

@@ -10,6 +10,7 @@ import (
 	"caucus/ml"
 	"caucus/node/model/upstream/contract"
 	"caucus/node/model/upstream/curl"
+	"caucus/node/model/upstream/formats"
 	"caucus/node/model/upstream/sniff"
 	"caucus/node/model/upstream/wire"
 )
@@ -42,7 +43,7 @@ func parseStatement(text string, o Options) (st statement, base *url.URL, err er
 		}
 		address, _, _ := strings.Cut(strings.TrimSpace(text), "?")
 		st.isRoot = base.Path == "" && strings.HasSuffix(address, "/")
-		removeExampleRow(base, o.Columns)
+		formats.RemoveExampleRow(base, o.Columns)
 		st.secrets = wire.NewSecrets(curl.SecretsIn(base))
 		if curl.IsTemplate(text) {
 			st.notes = []string{literalBracesNote}
@@ -61,7 +62,7 @@ func parseStatement(text string, o Options) (st statement, base *url.URL, err er
 
 func (s *Server) statedCandidate() *candidate {
 	request, columns := s.stated.request, s.Card().Columns
-	f := &candidate{Format: wire.NewCurlFormat(request.template), width: len(columns)}
+	f := &candidate{Candidate: formats.Candidate{Format: wire.NewCurlFormat(request.template)}, width: len(columns)}
 	f.setSamples(nil)
 	f.forms = map[string]contract.Form{}
 	unquoted := request.template.Unquoted()

@@ -28,6 +28,7 @@ import (
 	"caucus/ml/images"
 	"caucus/node/model/upstream/contract"
 	"caucus/node/model/upstream/curl"
+	"caucus/node/model/upstream/formats"
 	"caucus/node/model/upstream/naming"
 	"caucus/node/model/upstream/ordering"
 	"caucus/node/model/upstream/wire"
@@ -117,7 +118,7 @@ func connect(ctx context.Context, text string, o Options) (*Server, error) {
 		timeout += wire.RateLimitWait
 	}
 	s.Probe(ctx, timeout)
-	if f := s.format.Load(); f != nil && f.betterOrder != nil && !naming.IsNumbered(f.columns) {
+	if f := s.format.Load(); f != nil && f.betterOrder != nil && !naming.IsNumbered(f.Columns) {
 		// Pairing inputs that have other names was a guess, so take the better one while nobody has seen the card.
 		s.given.Columns = f.betterOrder
 		f.order, f.betterOrder = ordering.Right, nil
@@ -144,17 +145,17 @@ func (s *Server) Card() ml.Card { return s.cardOf(s.format.Load()) }
 func (s *Server) cardOf(f *candidate) ml.Card {
 	card, names := s.given, s.names
 	if s.stated.request != nil {
-		f = &candidate{Format: &wire.CurlFormat{}, width: len(card.Columns)} // the card needs no detection
+		f = &candidate{Candidate: formats.Candidate{Format: &wire.CurlFormat{}}, width: len(card.Columns)} // the card needs no detection
 	}
 	if f == nil {
 		return naming.WithNames(card, names)
 	}
-	if c, ok := f.Format.(wire.Caucus); ok {
-		card = c.Card
+	if own, ok := f.OwnCard(); ok {
+		card = own
 		card.Asks = cmp.Or(s.given.Asks, card.Asks) // the host that gets the rows; a local Caucus node may forward them to one
-	} else if f.columns != nil {
-		card.Columns = f.pairColumns(card.Columns)
-		if naming.IsNumbered(s.given.Columns) && slices.Equal(ml.Names(f.columns), ml.Names(names.Columns)) {
+	} else if f.Columns != nil {
+		card.Columns = f.PairColumns(card.Columns)
+		if naming.IsNumbered(s.given.Columns) && slices.Equal(ml.Names(f.Columns), ml.Names(names.Columns)) {
 			card.Columns = names.Columns // the teammate's columns have more detail, such as typical values
 		}
 	} else if naming.IsNumbered(card.Columns) {

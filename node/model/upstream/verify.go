@@ -52,7 +52,7 @@ func (s *Server) verify(ctx context.Context, f *candidate) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, verifyTimeout)
 	defer cancel()
-	if f.fields == nil && allEqual(s.answers(f)) {
+	if f.Fields == nil && allEqual(s.answers(f)) {
 		var err error
 		f.ignoresRow, err = s.ignoresInvalidRow(ctx, f)
 		if isInterrupted(ctx, err) {

@@ -38,7 +38,7 @@ func (s *Server) verifyOrder(ctx context.Context, f *candidate) (ordering.Verdic
 	search, holdout := all.Halves()
 	given := ordering.Indexes(f.width)
 	fit := search.Correlation(ctx, &m, given)
-	if fit >= goodFit && naming.IsNumbered(f.columns) {
+	if fit >= goodFit && naming.IsNumbered(f.Columns) {
 		return ordering.Right, nil
 	}
 	better := search.Improve(ctx, &m, fit, movable, ordering.Common(all.Card.Columns, movable))

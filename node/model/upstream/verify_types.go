@@ -102,7 +102,7 @@ func (s *Server) assumeTypes(ctx context.Context, f *candidate) {
 	for j, column := range card.Columns {
 		c := &columnTrial{Column: column, index: j}
 		c.cells = t.chooseCells(c, rows)
-		if s.table != nil && !f.declares(j) && c.Date == "" && len(t.distinct(c, t.form(c), contract.AsParsed)) > 1 {
+		if s.table != nil && !f.Declares(j) && c.Date == "" && len(t.distinct(c, t.form(c), contract.AsParsed)) > 1 {
 			parsed.forms[c.Name] = contract.AsParsed
 		}
 	}
@@ -146,7 +146,7 @@ func (t *typeTrial) chooseForms(ctx context.Context, c *columnTrial) []contract.
 	s, f := t.server, t.format
 	forms := []contract.Form{contract.AsInTable, contract.AsParsed}
 	switch {
-	case c.Date != "" || f.declares(c.index) && !c.Text:
+	case c.Date != "" || f.Declares(c.index) && !c.Text:
 		return nil
 	case c.Text && s.table == nil:
 		return t.distinct(c, contract.AsTrimmed, contract.AsInTable, contract.AsParsed)
@@ -202,7 +202,7 @@ func (t *typeTrial) form(c *columnTrial) contract.Form {
 // preferParsed makes AsParsed the first form of a column without a declared type, if the server accepts it in one of the rows.
 func (t *typeTrial) preferParsed(ctx context.Context, c *columnTrial, rows ...ml.Row) {
 	i := slices.Index(c.forms, contract.AsParsed)
-	if i <= 0 || t.format.declares(c.index) {
+	if i <= 0 || t.format.Declares(c.index) {
 		return
 	}
 	for _, row := range rows {

@@ -8,6 +8,7 @@ import (
 	"caucus/internal/phrase"
 	"caucus/ml"
 	"caucus/node/api/shell"
+	"caucus/node/model/upstream/formats"
 	"caucus/node/model/upstream/naming"
 	"caucus/node/model/upstream/ordering"
 	"caucus/node/model/upstream/sniff"
@@ -41,7 +42,7 @@ func (s *Server) warnings(f *candidate) (notes []string) {
 			"If its model takes strings there, give its training table with --data"
 		notes = append(notes, fmt.Sprintf(text, strings.Join(f.untyped[:min(len(f.untyped), 12)], ", ")))
 	}
-	if fixed := fixedColumns(s.base.URL, s.given.Columns); fixed != nil {
+	if fixed := formats.FixedColumns(s.base.URL, s.given.Columns); fixed != nil {
 		notes = append(notes, fmt.Sprintf("the URL sets %s for every row. "+
 			"If that is an example, remove it from --upstream", strings.Join(fixed, ", ")))
 	}
@@ -116,7 +117,7 @@ func (s *Server) orderWarning(f *candidate) string {
 		return ""
 	case f.betterOrder != nil:
 		return misorderedReason(f)
-	case !naming.IsNumbered(f.columns):
+	case !naming.IsNumbered(f.Columns):
 		return s.Pairing()
 	case f.order == ordering.Wrong:
 		return "the server reads features by position, and predicts your table far worse than a single feature does. " +
@@ -144,8 +145,8 @@ func (s *Server) typeWarning(f *candidate) string {
 	for _, j := range s.byPosition(f) {
 		c := columns[j]
 		isCode := !c.Text && s.inferredInput(c).Categories() != nil
-		if isCode && j < len(f.fields) && f.fields[j].Schema.Type == "string" {
-			pairs = append(pairs, fmt.Sprintf("%s as %.60q", c.Name, f.fields[j].Name))
+		if isCode && j < len(f.Fields) && f.Fields[j].Schema.Type == "string" {
+			pairs = append(pairs, fmt.Sprintf("%s as %.60q", c.Name, f.Fields[j].Name))
 		}
 	}
 	if pairs == nil {

@@ -8,7 +8,8 @@ import (
 
 const maxRecordedBytes = 16 << 20
 
-// A Recorder keeps a server's replies to test requests, so that none is sent twice. Its zero value is ready to use.
+// A Recorder keeps a server's replies to test requests, so that none is sent twice. Its zero value is ready to use,
+// and a nil one keeps nothing.
 type Recorder struct {
 	mu       sync.Mutex
 	outcomes map[[sha256.Size]byte]outcome
@@ -25,6 +26,9 @@ type outcome struct {
 // Do returns the result of send, which is called only for a new key, or if the server was busy or unreachable. A Trace
 // in ctx is filled either way. Calls take turns.
 func (r *Recorder) Do(ctx context.Context, key string, send func(context.Context) (Reply, error)) (Reply, error) {
+	if r == nil {
+		return send(ctx)
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	hash := sha256.Sum256([]byte(key))

@@ -1,4 +1,4 @@
-package upstream
+package formats
 
 import (
 	"context"
@@ -9,50 +9,50 @@ import (
 	"caucus/node/model/upstream/wire"
 )
 
-// findOpenInference returns the candidates for the model that the URL names, or else for the server's first model. It
+// openInference returns the candidates for the model that the URL names, or else for the server's first model. It
 // returns nil if the server does not speak the Open Inference Protocol.
-func findOpenInference(ctx context.Context, base wire.Endpoint, spellings [][]string) []candidate {
-	m := wire.OpenInference{Model: *base.URL}
-	m.Model.Path = strings.TrimSuffix(base.Path, "/infer")
+func (m Metadata) openInference(ctx context.Context, spellings [][]string) []Candidate {
+	format := wire.OpenInference{Model: *m.Server.URL}
+	format.Model.Path = strings.TrimSuffix(m.Server.Path, "/infer")
 	switch {
-	case base.Path == "":
-		name := firstModel(ctx, base)
+	case m.Server.Path == "":
+		name := m.firstModel(ctx)
 		if name == "" {
 			return nil
 		}
-		m.Model = *base.JoinPath("/v2/models", name)
-	case !strings.Contains(base.Path, "/v2/models/"):
+		format.Model = *m.Server.JoinPath("/v2/models", name)
+	case !strings.Contains(m.Server.Path, "/v2/models/"):
 		return nil
 	}
 	var about struct{ Inputs []wire.Tensor }
-	if fetchMetadata(ctx, base, m.Model.String(), nil, &about) != nil {
+	if m.fetch(ctx, format.Model.String(), nil, &about) != nil {
 		return nil
 	}
 	if len(about.Inputs) > 0 {
-		m.Inputs = about.Inputs
-		return []candidate{{Format: m, columns: tensorColumns(m)}}
+		format.Inputs = about.Inputs
+		return []Candidate{{Format: format, Columns: tensorColumns(format)}}
 	}
 	// MLServer and KServe often have no input metadata. The model may take an array or a DataFrame.
-	m.Inputs = []wire.Tensor{{Name: "input-0", Datatype: "FP64"}}
-	all := []candidate{{Format: m}}
+	format.Inputs = []wire.Tensor{{Name: "input-0", Datatype: "FP64"}}
+	all := []Candidate{{Format: format}}
 	for _, names := range spellings[1:] {
-		frame := wire.OpenInference{Model: m.Model, DataFrame: true}
+		frame := wire.OpenInference{Model: format.Model, DataFrame: true}
 		for _, name := range names {
 			frame.Inputs = append(frame.Inputs, wire.Tensor{Name: name, Shape: []int{-1}})
 		}
-		all = append(all, candidate{Format: frame, columns: naming.Columns(names)})
+		all = append(all, Candidate{Format: frame, Columns: naming.Columns(names)})
 	}
 	return all
 }
 
 // firstModel returns the name of the server's first model, or "".
-func firstModel(ctx context.Context, base wire.Endpoint) string {
+func (m Metadata) firstModel(ctx context.Context) string {
 	var index []struct{ Name string } // Triton and MLServer
-	if fetchMetadata(ctx, base, base.JoinPath("/v2/repository/index").String(), struct{}{}, &index) == nil && len(index) > 0 {
+	if m.fetch(ctx, m.Server.JoinPath("/v2/repository/index").String(), struct{}{}, &index) == nil && len(index) > 0 {
 		return index[0].Name
 	}
 	var list struct{ Models []string } // KServe
-	if fetchMetadata(ctx, base, base.JoinPath("/v2/models").String(), nil, &list) == nil && len(list.Models) > 0 {
+	if m.fetch(ctx, m.Server.JoinPath("/v2/models").String(), nil, &list) == nil && len(list.Models) > 0 {
 		return list.Models[0]
 	}
 	return ""

@@ -1,4 +1,4 @@
-package upstream
+package formats
 
 import (
 	"encoding/json"
@@ -12,9 +12,9 @@ import (
 
 // withSignature returns the candidate for a model with this signature. It keeps the user's columns, own, unless they lack a
 // required one: MLflow selects columns by name.
-func withSignature(m wire.MLflow, signature fields, own []ml.Column) candidate {
+func withSignature(m wire.MLflow, signature Fields, own []ml.Column) Candidate {
 	m.Names = ml.Names(own)
-	list := make(fields, len(own))
+	list := make(Fields, len(own))
 	for j, name := range m.Names {
 		list[j].Name = name
 	}
@@ -22,12 +22,12 @@ func withSignature(m wire.MLflow, signature fields, own []ml.Column) candidate {
 		if j := ml.FindName(m.Names, f.Name); j >= 0 {
 			list[j] = f
 		} else if f.Required {
-			m.Names = signature.names()
-			return candidate{Format: m, columns: signature.columns(), fields: signature}
+			m.Names = signature.Names()
+			return Candidate{Format: m, Columns: signature.columns(), Fields: signature}
 		}
 	}
-	m.Names = list.names()
-	return candidate{Format: m, columns: naming.Columns(m.Names), fields: list}
+	m.Names = list.Names()
+	return Candidate{Format: m, Columns: naming.Columns(m.Names), Fields: list}
 }
 
 var (
@@ -41,7 +41,7 @@ var (
 
 // signatureIn returns the columns in an error such as "... with schema '['age': long (required)]'. Error: ...", or nil.
 // MLflow has no route for a model's signature.
-func signatureIn(reply []byte) (signature fields) {
+func signatureIn(reply []byte) (signature Fields) {
 	var failure struct{ Message string }
 	_ = json.Unmarshal(reply, &failure) // on error, the message is empty
 	text := signatureText.FindStringSubmatch(failure.Message)
@@ -49,9 +49,10 @@ func signatureIn(reply []byte) (signature fields) {
 		return nil
 	}
 	for _, column := range signatureColumn.FindAllStringSubmatch(text[1], maxColumns) {
-		signature = append(signature, field{Name: column[1], Required: column[3] == "", Schema: schema{Type: signatureTypes[column[2]]}})
+		typed := schema{Type: signatureTypes[column[2]]}
+		signature = append(signature, Field{Name: column[1], Required: column[3] == "", Schema: typed})
 	}
-	if slices.ContainsFunc(signature, func(f field) bool { return f.Schema.Type == "" }) {
+	if slices.ContainsFunc(signature, func(f Field) bool { return f.Schema.Type == "" }) {
 		return nil // tensors or nested objects
 	}
 	return signature

@@ -1,4 +1,4 @@
-package upstream
+package formats
 
 import (
 	"context"
@@ -19,28 +19,31 @@ type gradioApp struct {
 	}
 }
 
-// findGradio returns the request formats to try on a Gradio app, or nil if the server is not one.
-func findGradio(ctx context.Context, base wire.Endpoint) []candidate {
+// gradio returns the request formats to try on a Gradio app, or nil if the server is not one.
+func (m Metadata) gradio(ctx context.Context) []Candidate {
 	var app gradioApp
-	_ = fetchMetadata(ctx, base, base.JoinPath("config").String(), nil, &app) // on error, app lists no functions
+	_ = m.fetch(ctx, m.Server.JoinPath("config").String(), nil, &app) // on error, app lists no functions
 	for _, d := range app.Dependencies {
 		name, _ := d.Name.(string)
-		if name == "" || len(d.Inputs) == 0 || len(d.Outputs) == 0 || app.Mode != "interface" && !predictPath.MatchString(name) {
+		isCallable := name != "" && len(d.Inputs) > 0 && len(d.Outputs) > 0
+		predicts := app.Mode == "interface" || predictPath.MatchString(name)
+		if !isCallable || !predicts {
 			continue
 		}
-		var list fields
+		var list Fields
 		inputs, outputs := app.components(d.Inputs), app.components(d.Outputs)
 		for _, in := range inputs {
 			list = append(list, gradioField(in))
 		}
-		via := func(route string) candidate {
-			return candidate{Format: wire.Gradio{Address: base.JoinPath(app.Prefix, route, name), Inputs: inputs, Outputs: outputs}, columns: list.columns(), fields: list}
+		via := func(route string) Candidate {
+			format := wire.Gradio{Address: m.Server.JoinPath(app.Prefix, route, name), Inputs: inputs, Outputs: outputs}
+			return Candidate{Format: format, Columns: list.columns(), Fields: list}
 		}
 		if d.Queue == false {
-			return []candidate{via("api")}
+			return []Candidate{via("api")}
 		}
 		// Only the queue runs a generator to its end, and keeps the app's concurrency limit. Gradio 3 has no such route.
-		return []candidate{via("call"), via("api")}
+		return []Candidate{via("call"), via("api")}
 	}
 	return nil
 }
@@ -54,9 +57,9 @@ func (app gradioApp) components(ids []int) (list []wire.GradioComponent) {
 	return list
 }
 
-func gradioField(p wire.GradioComponent) field {
+func gradioField(p wire.GradioComponent) Field {
 	s := schema{Default: p.Props.Value, Minimum: p.Props.Minimum, Maximum: p.Props.Maximum}
 	s.Type = map[string]any{"textbox": "string", "checkbox": "boolean", "number": "number", "slider": "number"}[p.Type]
 	_, s.Enum = p.Choices()
-	return field{Name: p.Props.Label, Required: true, Schema: s}
+	return Field{Name: p.Props.Label, Required: true, Schema: s}
 }
