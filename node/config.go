@@ -95,7 +95,7 @@ type Config struct {
 	ServerURL       string      // where an external model runs; the node leaves its port free
 	AvoidsOldTeam   bool        // see cluster.Config
 
-	Audience     Audience              // the teams that may get LentFile, sent rows and a handed-out table
+	Audience     privacy.Audience      // the teams that may get LentFile, sent rows and a handed-out table
 	OnTeamChange func(context.Context) // is called when the team has become known, or is no longer that of Audience; may be nil
 
 	privacy.Switches

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"caucus/cluster"
@@ -39,7 +38,7 @@ type Node struct {
 	port    *port.Port
 	log     *slog.Logger
 
-	audience    atomic.Pointer[Audience]
+	consent     *privacy.Consent
 	mailedFiles []string // the files of --with
 
 	events   *event.Stream
@@ -101,11 +100,10 @@ func Start(ctx context.Context, c Config) (n *Node, err error) {
 	}
 	n.onClose(n.public.Close)
 
-	n.SetAudience(c.Audience)
-	c.HiddenTest.MayHandOut = n.mayHandOut
 	if err := n.newTeam(c); err != nil {
 		return nil, err
 	}
+	c.HiddenTest.MayHandOut = n.consent.MayHandOut
 	s := n.newServer(c)
 	if !c.CoreOnly {
 		if err := n.startAddOns(c, s); err != nil {
@@ -182,7 +180,8 @@ func (n *Node) newTeam(c Config) (err error) {
 	n.onClose(n.team.Close)
 	n.keepDroppedLocal(c)
 	n.team.Overrule(c.Trust, c.Weights, strings.TrimPrefix(n.url, "http://"))
-	n.cluster.SetGate(n.forAudience(n.sent.Gate(c.Switches, n.team)))
+	n.consent = privacy.NewConsent(n.cluster, c.Audience)
+	n.cluster.SetGate(n.consent.Gate(n.sent.Gate(c.Switches, n.team)))
 	return nil
 }
 

@@ -190,19 +190,8 @@ func (n *Node) currentFacts(f privacy.Facts) privacy.Facts {
 	labelled := n.addOns.labels()
 	f.Labelled = labelled.Given[n.Name()] - labelled.Withheld
 	f.SharedLabels, f.WithheldLabels = labelled.Shared, labelled.Withheld
-	isListed := func(m *team.Member) bool { return v.Member(m.ID) != nil }
-	f.Members = slices.Concat(v.Members[1:], slices.DeleteFunc(slices.Clone(v.Away), isListed))
-	f.Members = slices.DeleteFunc(f.Members, func(m *team.Member) bool { return m.IsMailed() && !n.team.Cluster.IsKnownMember(m.ID) })
-	for _, m := range f.Members {
-		if m.Lent != nil && !m.Lent.Mailed {
-			f.Borrowed = append(f.Borrowed, m.Name)
-		}
-		if !f.Lends() && n.addOns.mayHoldCopy(m.ID) {
-			f.Holders = append(f.Holders, m.Name)
-		}
-	}
 	f.Left, f.Address = n.sent.Counts(), strings.TrimPrefix(n.url, "http://")
-	return f
+	return f.WithMembers(v, n.cluster.IsKnownMember, n.addOns.mayHoldCopy)
 }
 
 // privacyFlags returns this node's privacy flags for the invitation, so that a teammate who pastes

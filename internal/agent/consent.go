@@ -8,9 +8,9 @@ import (
 	"caucus/internal/agent/resume"
 	"caucus/internal/settings"
 	"caucus/ml"
-	"caucus/node"
 	"caucus/node/addon/hiddentest/split"
 	"caucus/node/note"
+	"caucus/node/privacy"
 )
 
 // A consent is for one task and one team; see settings.Scope. The task is known before the node starts. The team may
@@ -57,7 +57,7 @@ func (h *runner) checkHandOutTask(d resume.Decision) resume.Decision {
 }
 
 // audienceOf returns the teams of the consents. One whose team is pending has none: the node avoids its old team.
-func audienceOf(scopes settings.Scopes) node.Audience {
+func audienceOf(scopes settings.Scopes) privacy.Audience {
 	teams := func(keys ...settings.Key) (tags []cluster.TeamTag) {
 		for _, k := range keys {
 			if scope, isGiven := scopes[k]; isGiven && !scope.IsPending() {
@@ -66,7 +66,7 @@ func audienceOf(scopes settings.Scopes) node.Audience {
 		}
 		return tags
 	}
-	return node.Audience{
+	return privacy.Audience{
 		Lend:     teams(settings.Lend, settings.Answers),
 		SendRows: teams(settings.SendRows),
 		HandOut:  teams(settings.HandOut, settings.Test),
@@ -116,7 +116,7 @@ func (h *runner) bindConsents() {
 	if !isKnown || reflect.DeepEqual(bound, scopes) {
 		return
 	}
-	h.node.SetAudience(audienceOf(bound))
+	h.node.Consent().SetAudience(audienceOf(bound))
 	h.plan.Record = h.plan.Record.WithScopes(bound)
 	if h.isChild { // a notebook's consents end with its call
 		return

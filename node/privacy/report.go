@@ -13,6 +13,7 @@ import (
 	"text/template"
 	"time"
 
+	"caucus/cluster/identity"
 	"caucus/internal/advice"
 	"caucus/internal/phrase"
 	"caucus/internal/plain"
@@ -60,6 +61,24 @@ type Facts struct {
 	HasControls    bool     // that page can change the node, so it needs no command for what it has a control for
 
 	Again func(setting, value string) string // returns the command that restarts the node with a changed setting
+}
+
+// WithMembers returns f with the Members, Borrowed and Holders of a view. Of the members whose models came from files,
+// it lists only those that are also known as nodes.
+func (f Facts) WithMembers(v *team.View, isKnown, mayHoldCopy func(identity.ID) bool) Facts {
+	isListed := func(m *team.Member) bool { return v.Member(m.ID) != nil }
+	isOnlyFile := func(m *team.Member) bool { return m.IsMailed() && !isKnown(m.ID) }
+	absent := slices.DeleteFunc(slices.Clone(v.Away), isListed)
+	f.Members = slices.DeleteFunc(slices.Concat(v.Members[1:], absent), isOnlyFile)
+	for _, m := range f.Members {
+		if m.Lent != nil && !m.Lent.Mailed {
+			f.Borrowed = append(f.Borrowed, m.Name)
+		}
+		if !f.Lends() && mayHoldCopy(m.ID) {
+			f.Holders = append(f.Holders, m.Name)
+		}
+	}
+	return f
 }
 
 // With returns the command that starts the node with a new setting.
