@@ -50,6 +50,7 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 	if err != nil {
 		return err
 	}
+	c.HiddenTest.MayHandOut = n.consent.MayHandOut
 	test, err := hiddentest.Start(s, c.HiddenTest)
 	if err != nil {
 		return err
@@ -64,13 +65,20 @@ func (n *Node) startAddOns(c Config, s *server.Server) error {
 	n.team.Refresh() // update the team's snapshot (View) with what the add-ons have loaded from disk
 	test.StartMeasuring()
 	n.addOns = addOnStatus{
-		overBaseline: heldOut.OverBaseline, mayHoldCopy: holders.Has,
-		adoptNames: finder.Adopt, namesNote: finder.Note, labels: labelled.Labels,
-		newTableNote: test.NewTableNotice, teamHasHandOut: test.IsHandedOut, fetchTable: test.FetchTable, handsOut: test.Offered != nil,
+		overBaseline:   heldOut.OverBaseline,
+		adoptNames:     finder.Adopt,
+		namesNote:      finder.Note,
+		labels:         labelled.Labels,
+		mayHoldCopy:    holders.Has,
+		newTableNote:   test.NewTableNotice,
+		teamHasHandOut: test.IsHandedOut,
+		fetchTable:     test.FetchTable,
+		handsOut:       test.Offered != nil,
 	}
 	if test.Taken != nil {
 		n.addOns.teacher = test.Taken.Keeper
 	}
+	monitorModelServer(n.team)
 	return nil
 }
 
@@ -166,17 +174,6 @@ type addOnStatus struct {
 	fetchTable     func(context.Context) error
 	handsOut       bool
 	teacher        identity.ID // the member whose handed-out table this node is trained on
-}
-
-// noAddOns is the status of a node with Config.CoreOnly.
-var noAddOns = addOnStatus{
-	overBaseline:   func() (metric.Lead, bool) { return metric.Lead{}, false },
-	adoptNames:     func(context.Context, *team.View) {},
-	namesNote:      func() (string, bool) { return "", false },
-	labels:         func() api.Labels { return api.Labels{} },
-	mayHoldCopy:    func(identity.ID) bool { return false },
-	newTableNote:   func() string { return "" },
-	teamHasHandOut: func() bool { return false },
 }
 
 // WithheldLabels returns how many labelled rows await the user's consent to be sent.

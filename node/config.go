@@ -1,7 +1,8 @@
 // Package node starts and stops one node: one model, one HTTP port, one member of a cluster.
 //
-// It only wires packages together: [Start] builds the core, and addons.go starts the add-ons. A request arrives in package
-// server, package consensus asks the members, and package vote counts their votes.
+// It only wires packages together: [Start] builds the core, and addons.go starts the add-ons. A request arrives in
+// package port, package server routes it, package consensus asks the members, and package vote counts their votes.
+// Package status describes the running node.
 package node
 
 import (
@@ -71,7 +72,6 @@ type Config struct {
 	Weights     api.FixedWeights             // vote weights that replace the learned ones; may be empty
 	Origins     []string                     // other web sites that may ask (CORS), such as https://ana.github.io; * for all
 	HiddenTest  hiddentest.Config            // the node's hidden test, and the training table that it gives to members or got from one
-	CoreOnly    bool                         // start no add-ons, and do not validate the members
 	Version     string                       // version of the program
 	Log         *slog.Logger
 

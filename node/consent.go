@@ -13,7 +13,7 @@ func (n *Node) Consent() *privacy.Consent { return n.consent }
 
 // Team returns the tag of the node's team. It is unknown while a link may still lead to another one.
 func (n *Node) Team() (tag cluster.TeamTag, isKnown bool) {
-	isKnown = !n.IsJoining() || n.finder.IsRejoining(n.links)
+	isKnown = !n.IsJoining() || n.finder.IsRejoining(n.status.Join.Links)
 	return n.cluster.TeamTag(), isKnown
 }
 

@@ -2,12 +2,31 @@ package node_test
 
 import (
 	"encoding/json"
+	"log/slog"
 	"strings"
 	"testing"
 
+	"caucus/cluster/identity"
 	"caucus/node"
 	"caucus/tests/simulation"
 )
+
+// runCore is run for a node without add-ons.
+func runCore(t *simulation.T, root string, c node.Config, join ...*running) *running {
+	t.Helper()
+	c.Machine = t.Local.MachineWith(root)
+	c.Listen = "127.0.0.1:0"
+	c.Log = slog.New(slog.DiscardHandler)
+	for _, other := range join {
+		c.Join = append(c.Join, must(identity.ParseLink(other.JoinLink())))
+	}
+	n := must(node.StartCore(t.Context(), c))
+	t.Cleanup(func() { n.Close() })
+	if err := <-n.Joined(); err != nil {
+		t.Fatal(err)
+	}
+	return &running{n, t}
+}
 
 func TestCoreOnlyNodeServesOnlyCoreRoutes(t *testing.T) {
 	simulation.Run(t, testCoreOnlyNodeServesOnlyCoreRoutes)
@@ -15,9 +34,9 @@ func TestCoreOnlyNodeServesOnlyCoreRoutes(t *testing.T) {
 
 func testCoreOnlyNodeServesOnlyCoreRoutes(t *simulation.T) {
 	root := t.TempDir()
-	ana := run(t, root, node.Config{Name: "ana", Model: passengers(0, "Age"), CoreOnly: true})
-	bo := run(t, root, node.Config{Name: "bo", Model: passengers(1, "Age"), CoreOnly: true}, ana)
-	cy := run(t, root, node.Config{Name: "cy", Model: passengers(1, "Age"), CoreOnly: true}, ana)
+	ana := runCore(t, root, node.Config{Name: "ana", Model: passengers(0, "Age")})
+	bo := runCore(t, root, node.Config{Name: "bo", Model: passengers(1, "Age")}, ana)
+	cy := runCore(t, root, node.Config{Name: "cy", Model: passengers(1, "Age")}, ana)
 	for _, n := range []*running{ana, bo, cy} {
 		eventually(t, "yes ok 3/3: 2 of 3 predict yes, ana predicts no", consensus(n, "wait=all&Age=29"))
 	}

@@ -33,7 +33,7 @@ func (n *Node) CheckLinks(ctx context.Context, c Config) error {
 	if slices.ContainsFunc(c.Join, isOwn) {
 		return nil
 	}
-	f := c.finder(n.url)
+	f := c.finder(n.URL())
 	return status.CheckError(f, n.cluster.Check(ctx, f, c.Join))
 }
 

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"caucus/cluster"
-	"caucus/cluster/identity"
 	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/node/api"
@@ -28,93 +27,70 @@ import (
 
 // Node is one running node.
 type Node struct {
-	url     string // local address, such as http://localhost:5001
-	folder  *state.Folder
-	public  *port.Addresses
-	team    *team.Team
-	addOns  addOnStatus
-	sent    *privacy.Counter
-	cluster *cluster.Cluster
-	port    *port.Port
-	log     *slog.Logger
+	folder    *state.Folder
+	port      *port.Port
+	addresses *port.Addresses
+	finder    cluster.Finder
+	cluster   *cluster.Cluster
+	team      *team.Team
+	addOns    addOnStatus
 
-	consent     *privacy.Consent
-	mailedFiles []string // the files of --with
+	sent    *privacy.Counter
+	consent *privacy.Consent
 
 	events   *event.Stream
 	status   *status.Reporter
 	observer *status.Observer
-
-	started time.Time
-	isDemo  bool
-	links   []identity.Link // the links that the node was started with
-	finder  cluster.Finder
-	joined  chan error // receives the result of the first attempt to join
-
-	rotating sync.Mutex // held while the password changes
+	joined   chan error // receives the result of the first attempt to join
 
 	closers []func() error // called in reverse by Close
 	closed  sync.Once
 }
 
 // Start starts a node. When it returns, the node serves requests; it joins its team in the background (see Joined).
-func Start(ctx context.Context, c Config) (n *Node, err error) {
+func Start(ctx context.Context, c Config) (*Node, error) { return start(ctx, c, (*Node).startAddOns) }
+
+// start is Start with a choice of add-ons. startAddOns must set Node.addOns.
+func start(ctx context.Context, c Config, startAddOns func(*Node, Config, *server.Server) error) (_ *Node, err error) {
+	started := time.Now()
 	c.Machine = c.Machine.OrThis()
 	c.Events = cmp.Or(c.Events, event.NewStream(nil))
-	n = &Node{
-		log:         c.Events.Tee(cmp.Or(c.Log, slog.Default())),
-		events:      c.Events,
-		started:     time.Now(),
-		isDemo:      c.IsDemo,
-		links:       c.Join,
-		joined:      make(chan error, 1),
-		mailedFiles: c.MailedFiles,
-	}
-	n.addOns = noAddOns
-	started := n // keep the pointer for the clean-up: "return nil, err" sets n to nil before the deferred call runs
+	log := c.Events.Tee(cmp.Or(c.Log, slog.Default()))
+	n := &Node{events: c.Events, joined: make(chan error, 1)}
 	defer func() {
 		if err != nil {
-			started.Close()
+			n.Close()
 		}
 	}()
 	if err := n.openFolder(&c); err != nil {
 		return nil, err
 	}
-	if n.port = c.Port; n.port == nil {
-		if n.port, err = OpenPort(c); err != nil {
-			return nil, err
-		}
-		n.onClose(n.port.Close)
+	if err := n.openPort(c); err != nil {
+		return nil, err
 	}
-	n.url = n.port.URL()
-	n.finder = c.finder(n.url)
+	background := n.untilClosed(ctx)
+	public := port.AddressConfig{PublicURL: c.PublicURL, Tunnel: c.Tunnel, Folder: n.folder, Log: log}
+	if n.addresses, err = n.port.WatchAddresses(background, public); err != nil {
+		return nil, err
+	}
+	n.onClose(n.addresses.Close)
 
-	background, stop := context.WithCancel(context.WithoutCancel(ctx))
-	n.onClose(func() error {
-		stop()
-		return nil
-	})
-	addresses := port.AddressConfig{PublicURL: c.PublicURL, Tunnel: c.Tunnel, Folder: n.folder, Log: n.log}
-	if n.public, err = n.port.WatchAddresses(background, addresses); err != nil {
+	if err := n.newTeam(c, log); err != nil {
 		return nil, err
 	}
-	n.onClose(n.public.Close)
+	login := newCredentials(c, n.port, started)
+	s := n.newServer(c, login)
+	if err := startAddOns(n, c, s); err != nil {
+		return nil, err
+	}
+	n.newStatus(c, s, started)
 
-	if err := n.newTeam(c); err != nil {
-		return nil, err
+	// Register before serving: a node that joins from this machine needs the entry to get the token. After a restart on
+	// the same port, the old entry is still valid.
+	if err := login.register(); err != nil && !n.port.IsRegistered() {
+		return nil, fmt.Errorf("registering this node for local commands: %w", err)
 	}
-	c.HiddenTest.MayHandOut = n.consent.MayHandOut
-	s := n.newServer(c)
-	if !c.CoreOnly {
-		if err := n.startAddOns(c, s); err != nil {
-			return nil, err
-		}
-		monitorModelServer(n.team)
-	}
-	n.newStatus(c, s)
-	if err := n.serve(c, s); err != nil {
-		return nil, err
-	}
+	n.serve(c, s)
 	if err := n.cluster.Start(background); err != nil {
 		return nil, err
 	}
@@ -143,17 +119,41 @@ func (n *Node) openFolder(c *Config) (err error) {
 	return nil
 }
 
+// openPort opens the HTTP port unless c has it already.
+func (n *Node) openPort(c Config) (err error) {
+	if c.Port != nil {
+		n.port = c.Port
+		return nil
+	}
+	if n.port, err = OpenPort(c); err != nil {
+		return err
+	}
+	n.onClose(n.port.Close)
+	return nil
+}
+
+// untilClosed returns a context with the values of ctx that only Close ends.
+func (n *Node) untilClosed(ctx context.Context) context.Context {
+	ctx, stop := context.WithCancel(context.WithoutCancel(ctx))
+	n.onClose(func() error {
+		stop()
+		return nil
+	})
+	return ctx
+}
+
 // newTeam creates the cluster, the team and the privacy filter for outgoing messages. Nothing is sent until the cluster
 // starts.
-func (n *Node) newTeam(c Config) (err error) {
+func (n *Node) newTeam(c Config, log *slog.Logger) (err error) {
+	n.finder = c.finder(n.URL())
 	isRejoining := n.finder.IsRejoining(c.Join)
 	n.cluster, err = cluster.New(cluster.Config{
 		Machine:  c.Machine,
 		Folder:   n.folder,
 		Kind:     c.Model.Card().Kind,
-		Local:    n.public.LocalURL,
-		Public:   n.public.PublicURL,
-		Log:      n.log,
+		Local:    n.addresses.LocalURL,
+		Public:   n.addresses.PublicURL,
+		Log:      log,
 		Links:    c.Join,
 		Sources:  n.finder.Sources,
 		Port:     n.port.Address().Port,
@@ -170,46 +170,57 @@ func (n *Node) newTeam(c Config) (err error) {
 	n.sent = privacy.OpenCounter(n.cluster, n.folder)
 	n.onClose(n.sent.Save)
 	n.onClose(func() error { return n.cluster.Shutdown(n.port.DrainDeadline()) })
-	n.countSentRows(c.Model)
-	n.public.OnChange(n.cluster.Changed)
+	countSentRows(c.Model, n.sent)
+	n.addresses.OnChange(n.cluster.Changed)
 
 	if packed, ok := c.Model.(team.Packed); ok {
 		c.Model = packed.WithWeights(c.Weights)
 	}
-	n.team = team.New(n.cluster, n.folder, n.log, c.Model, c.card())
+	n.team = team.New(n.cluster, n.folder, log, c.Model, c.card())
 	n.onClose(n.team.Close)
-	n.keepDroppedLocal(c)
-	n.team.Overrule(c.Trust, c.Weights, strings.TrimPrefix(n.url, "http://"))
+	c.keepDroppedLocal(n.team)
+	n.team.Overrule(c.Trust, c.Weights, n.localAddress())
 	n.consent = privacy.NewConsent(n.cluster, c.Audience)
 	n.cluster.SetGate(n.consent.Gate(n.sent.Gate(c.Switches, n.team)))
 	return nil
 }
 
 // newServer returns the node's HTTP server, without add-ons. It handles no request until serve is called.
-func (n *Node) newServer(c Config) *server.Server {
+func (n *Node) newServer(c Config, login *credentials) *server.Server {
 	facts := c.PrivacyFacts()
 	if set, restart := c.Setup.Command, facts.Again; set != nil {
 		facts.Again = func(setting, value string) string {
-			return cmp.Or(set(strings.TrimPrefix(n.url, "http://"), setting, value), restart(setting, value))
+			return cmp.Or(set(n.localAddress(), setting, value), restart(setting, value))
 		}
 	}
 	return &server.Server{
-		Version: c.Version, Origins: c.Origins, Port: n.port.LocalPort(), Events: n.events, Stop: c.Stop, StopOnly: c.StopOnly,
-		Password: n.folder.Password, OldPasswords: n.folder.OldPasswords, RotatePassword: n.rotatePassword, MetricsToken: c.MetricsToken,
-		Team: n.team, Recent: history.NewRecent(n.cluster, n.events), Sent: n.sent, Switches: c.Switches, Setup: c.Setup, ClassShares: c.classShares(),
-		Persons: c.recognisedPersons(facts.Again),
-		Facts:   func() privacy.Facts { return n.currentFacts(facts) },
+		Version:  c.Version,
+		Origins:  c.Origins,
+		Port:     n.port.LocalPort(),
+		Events:   n.events,
+		Stop:     c.Stop,
+		StopOnly: c.StopOnly,
+		Setup:    c.Setup,
+
+		Password:       n.folder.Password,
+		OldPasswords:   n.folder.OldPasswords,
+		RotatePassword: login.rotatePassword,
+		MetricsToken:   c.MetricsToken,
+
+		Team:        n.team,
+		Recent:      history.NewRecent(n.cluster, n.events),
+		ClassShares: c.classShares(),
+		Persons:     c.recognisedPersons(facts.Again),
+
+		Sent:     n.sent,
+		Switches: c.Switches,
+		Facts:    func() privacy.Facts { return n.currentFacts(facts) },
 	}
 }
 
-// serve starts handling HTTP requests with s, and registers the node so that the caucus commands can find it.
-func (n *Node) serve(c Config, s *server.Server) error {
-	// List this node among the machine's running nodes first: a node that joins from this machine needs the entry to get
-	// the token.
-	if err := n.register(); err != nil && !n.port.IsRegistered() { // after a restart on the same Port, the old entry is still valid
-		return fmt.Errorf("registering this node for local commands: %w", err)
-	}
-	n.observer = status.Observe(n.team, n.status.Members, n.public, n.events)
+// serve starts publishing events, and handling HTTP requests with s.
+func (n *Node) serve(c Config, s *server.Server) {
+	n.observer = status.Observe(n.team, n.status.Members, n.addresses, n.events)
 	n.onClose(n.observer.Close)
 	handler := s.Handler()
 	if !slices.ContainsFunc(c.Join, n.finder.IsForeign) {
@@ -224,7 +235,6 @@ func (n *Node) serve(c Config, s *server.Server) error {
 			return nil
 		})
 	}
-	return nil
 }
 
 func (n *Node) onClose(f func() error) { n.closers = append(n.closers, f) }
@@ -232,8 +242,8 @@ func (n *Node) onClose(f func() error) { n.closers = append(n.closers, f) }
 // Close tells the other members that this node is shutting down, and stops it.
 func (n *Node) Close() (err error) {
 	n.closed.Do(func() {
-		for i := len(n.closers) - 1; i >= 0; i-- {
-			if e := n.closers[i](); !errors.Is(e, net.ErrClosed) {
+		for _, closer := range slices.Backward(n.closers) {
+			if e := closer(); !errors.Is(e, net.ErrClosed) {
 				err = errors.Join(err, e)
 			}
 		}
@@ -257,10 +267,13 @@ func (n *Node) EnsembleGain() api.Worth { return n.team.CurrentView().EnsembleGa
 func (n *Node) Events() *event.Stream { return n.events }
 
 // URL returns the address of the node on this machine.
-func (n *Node) URL() string { return n.url }
+func (n *Node) URL() string { return n.port.URL() }
+
+// localAddress returns URL as --node takes it, such as localhost:5001.
+func (n *Node) localAddress() string { return strings.TrimPrefix(n.URL(), "http://") }
 
 // WebUILink returns the local URL of the web UI, with the password.
-func (n *Node) WebUILink() string { return n.url + "/#password=" + n.folder.Password() }
+func (n *Node) WebUILink() string { return n.URL() + "/#password=" + n.folder.Password() }
 
 // Failed returns a channel that receives an error if the HTTP server stops unexpectedly.
 func (n *Node) Failed() <-chan error { return n.port.Failed() }

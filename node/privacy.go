@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"caucus/cluster/identity"
 	"caucus/ml"
@@ -39,8 +38,10 @@ func (c Config) wholeCard() ml.Card {
 func (c Config) card() team.Card {
 	card := team.Card{Card: c.RedactedCard(), Groups: c.Groups, Lends: c.lendsModel(), MembersOnly: c.MembersOnly}
 	card.Identifying = c.Persons.Features
-	card.LentAnswers, card.RowIDs = lentpredictions.Count(c.LentFile), c.RowIDs
-	if card.KeepsTest = c.HiddenTest.Test != nil && !c.Here; c.HiddenTest.Offered != nil {
+	card.LentAnswers = lentpredictions.Count(c.LentFile)
+	card.RowIDs = c.RowIDs
+	card.KeepsTest = c.HiddenTest.Test != nil && !c.Here
+	if c.HiddenTest.Offered != nil {
 		card.HandsOut = c.HiddenTest.Offered.Digest
 	}
 	if c.Table != nil {
@@ -126,7 +127,8 @@ func (c Config) PrivacyFacts() privacy.Facts {
 	}
 	f.Withheld = c.withheldFeatures()
 	f.SentColumns = c.SentColumns()
-	f.NotLent, f.NotSent = c.NotLent, c.NotSent
+	f.NotLent = c.NotLent
+	f.NotSent = c.NotSent
 	f.InNotebook = c.Setup.Fixed != "" && c.Setup.Command != nil // a container's node has no "caucus set" at all
 
 	if c.File != "" && c.HiddenTest.Taken == nil && c.HiddenTest.Offered == nil { // a handed-out table's file name is just a hash
@@ -139,14 +141,16 @@ func (c Config) PrivacyFacts() privacy.Facts {
 		f.Tested = c.HiddenTest.Test.Len()
 	}
 	if t := c.HiddenTest.Offered; t != nil {
-		f.HandedOut, f.HandedColumns, f.IsSplit = t.Rows, t.Columns, c.HiddenTest.Test.IsHidden
+		f.HandedOut = t.Rows
+		f.HandedColumns = t.Columns
+		f.IsSplit = c.HiddenTest.Test.IsHidden
 	}
 	return f
 }
 
 // keepDroppedLocal makes the dropped columns blank in all rows that go to members. If the table has persons, so are the
 // columns that identify them.
-func (n *Node) keepDroppedLocal(c Config) {
+func (c Config) keepDroppedLocal(t *team.Team) {
 	drop := c.Drop
 	hasPersons := c.Person != "" || c.Table != nil && c.Table.Persons != nil
 	if len(drop) == 0 && !hasPersons {
@@ -158,7 +162,7 @@ func (n *Node) keepDroppedLocal(c Config) {
 	}
 	persons := c.personColumns()
 	id := ml.ColumnKey(team.Card{RowIDs: c.RowIDs}.IDColumn())
-	n.team.KeepLocal(func(features []ml.Column) []string {
+	t.KeepLocal(func(features []ml.Column) []string {
 		blank := privacy.BlankFeatures(features, drop, kept)
 		for _, feature := range features {
 			if hasPersons && persons.Has(feature.Name) && ml.ColumnKey(feature.Name) != id {
@@ -170,11 +174,11 @@ func (n *Node) keepDroppedLocal(c Config) {
 }
 
 // countSentRows makes the privacy counter record all rows sent to a remote model server, even test rows at startup.
-func (n *Node) countSentRows(model ml.Model) {
+func countSentRows(model ml.Model, sent *privacy.Counter) {
 	if far, ok := model.(ml.SendReporter); ok {
 		far.OnSend(func(rows int) {
 			if host := model.Card().Asks; host != "" {
-				n.sent.Add(identity.ID(host), api.SentToModel, rows)
+				sent.Add(identity.ID(host), api.SentToModel, rows)
 			}
 		})
 	}
@@ -185,12 +189,16 @@ func (n *Node) currentFacts(f privacy.Facts) privacy.Facts {
 	v := n.team.CurrentView()
 	whole := v.Self.Model.Card().CountingPersons(f.Whole.PersonCounts)
 	whole.Persons = f.Whole.Persons
-	f.Name, f.Card, f.Whole = n.Name(), v.Self.Card, whole
-	f.Public = cmp.Or(n.public.PublicURL(), f.Public)
+	f.Name = n.Name()
+	f.Card = v.Self.Card
+	f.Whole = whole
+	f.Public = cmp.Or(n.addresses.PublicURL(), f.Public)
 	labelled := n.addOns.labels()
 	f.Labelled = labelled.Given[n.Name()] - labelled.Withheld
-	f.SharedLabels, f.WithheldLabels = labelled.Shared, labelled.Withheld
-	f.Left, f.Address = n.sent.Counts(), strings.TrimPrefix(n.url, "http://")
+	f.SharedLabels = labelled.Shared
+	f.WithheldLabels = labelled.Withheld
+	f.Left = n.sent.Counts()
+	f.Address = n.localAddress()
 	return f.WithMembers(v, n.cluster.IsKnownMember, n.addOns.mayHoldCopy)
 }
 

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"errors"
+	"time"
 
 	"caucus/node/api"
 	"caucus/node/server"
@@ -10,8 +11,8 @@ import (
 )
 
 // newStatus builds the node's Reporter, and gives s the functions that report on the node. The add-ons must have started.
-func (n *Node) newStatus(c Config, s *server.Server) {
-	join := &status.Join{Cluster: n.cluster, Team: n.team, Finder: n.finder, Links: c.Join, Started: n.started}
+func (n *Node) newStatus(c Config, s *server.Server, started time.Time) {
+	join := &status.Join{Cluster: n.cluster, Team: n.team, Finder: n.finder, Links: c.Join, Started: started}
 	n.status = &status.Reporter{
 		Cluster: n.cluster,
 		Team:    n.team,
@@ -20,7 +21,7 @@ func (n *Node) newStatus(c Config, s *server.Server) {
 		Network: &status.Network{
 			Cluster:        n.cluster,
 			Machine:        c.Machine,
-			Addresses:      n.public,
+			Addresses:      n.addresses,
 			LocalPort:      n.port.LocalPort(),
 			RestartCommand: c.restartCommand,
 		},
