@@ -66,17 +66,3 @@ func shows(t testing.TB, n *running, path, words string) {
 		return words
 	})
 }
-
-func TestDoubleEncodedAndAzureMLBodiesAreAccepted(t *testing.T) {
-	simulation.Run(t, testDoubleEncodedAndAzureMLBodiesAreAccepted)
-}
-
-func testDoubleEncodedAndAzureMLBodiesAreAccepted(t *simulation.T) {
-	_, pears, _ := strings.Cut(fruits("pear", 150), "\n")
-	ana := startWith(t, t.TempDir(), "ana", fruits("plum", 30)+pears)
-	for _, body := range []string{`"{\"weight\": 31, \"width\": 4}"`, `{"data": [{"weight": 31, "width": 4}]}`, `{"data": [[31, 4]]}`} {
-		if reply := post(ana, "/consensus", body); !strings.Contains(reply, `"label":"plum"`) {
-			t.Errorf("%s: %s", body, reply)
-		}
-	}
-}

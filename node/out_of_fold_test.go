@@ -241,3 +241,7 @@ func testOutOfFoldVotesDoNotLeakColumnsRequesterLacks(t *simulation.T) {
 		t.Errorf("the vote on one row is %s, and with another cell %s", low, high)
 	}
 }
+
+func TestMembersWithSameTableAreScoredOutOfFold(t *testing.T) {
+	simulation.Run(t, testMembersWithSameTableAreScoredOutOfFold)
+}

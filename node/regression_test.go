@@ -190,3 +190,26 @@ func TestPoorModelDoesNotGetSurrogatesInterval(t *testing.T) {
 		}
 	})
 }
+
+func TestRegressionRejectsNonNumericLabels(t *testing.T) {
+	simulation.Run(t, testRegressionRejectsNonNumericLabels)
+}
+
+func testRegressionRejectsNonNumericLabels(t *simulation.T) {
+	table, err := dataset.Read(strings.NewReader(houseTable(houses(100, 1), 1)), dataset.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	model, err := train.New(t.Context(), table, train.Options{Kind: "tree"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	n := run(t, t.TempDir(), node.Config{Name: "ana", Model: model})
+	client := clientOf(n)
+	for _, label := range []string{"NaN", "inf", "-Infinity", "1e300", "many"} {
+		row := api.Labelled{Features: &api.Features{List: ml.Row{ml.Number(100), ml.Number(1990)}}, Label: label}
+		if _, err := client.AddLabels(t.Context(), []api.Labelled{row}); err == nil || !strings.Contains(err.Error(), "is not a number") {
+			t.Errorf("%s: %v", label, err)
+		}
+	}
+}

@@ -9,9 +9,6 @@ import (
 	"testing"
 
 	"caucus/ml"
-	"caucus/ml/dataset"
-	"caucus/ml/train"
-	"caucus/node"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 )
@@ -30,29 +27,6 @@ func testInvalidCardsDoNotBreakEnsemble(t *simulation.T) {
 	start(t, root, "wide", wide, ana)
 	start(t, root, "both", both, ana)
 	eventually(t, "yes minority 1/3: 1 of 3 predicts yes; both failed, wide failed", consensus(ana, "Age=30"))
-}
-
-func TestRegressionRejectsNonNumericLabels(t *testing.T) {
-	simulation.Run(t, testRegressionRejectsNonNumericLabels)
-}
-
-func testRegressionRejectsNonNumericLabels(t *simulation.T) {
-	table, err := dataset.Read(strings.NewReader(houseTable(houses(100, 1), 1)), dataset.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	model, err := train.New(t.Context(), table, train.Options{Kind: "tree"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	n := run(t, t.TempDir(), node.Config{Name: "ana", Model: model})
-	client := clientOf(n)
-	for _, label := range []string{"NaN", "inf", "-Infinity", "1e300", "many"} {
-		row := api.Labelled{Features: &api.Features{List: ml.Row{ml.Number(100), ml.Number(1990)}}, Label: label}
-		if _, err := client.AddLabels(t.Context(), []api.Labelled{row}); err == nil || !strings.Contains(err.Error(), "is not a number") {
-			t.Errorf("%s: %v", label, err)
-		}
-	}
 }
 
 // Who answers few rows is not asked again for the reasons. What it says must not look like one.

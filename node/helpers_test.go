@@ -1,0 +1,181 @@
+package node_test
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"log/slog"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"caucus/cluster/identity"
+	"caucus/ml"
+	"caucus/ml/centroids"
+	"caucus/ml/dataset"
+	"caucus/ml/train"
+	"caucus/node"
+	"caucus/node/api"
+	"caucus/node/model/lent"
+	"caucus/tests/simulation"
+)
+
+// always is a model that gives every row the same answer.
+type always struct {
+	card    ml.Card
+	label   int
+	abstain string
+}
+
+func (m always) Card() ml.Card { return m.card }
+
+func (m always) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+	out := make([]ml.Prediction, len(rows))
+	for i := range out {
+		out[i] = ml.Prediction{Label: m.label, Abstain: m.abstain, Probabilities: make([]float64, len(m.card.Labels))}
+		out[i].Probabilities[m.label] = 1
+	}
+	return out, nil
+}
+
+// passengers predicts whether somebody survives, from the given columns.
+func passengers(label int, columns ...string) always {
+	m := always{label: label, card: ml.Card{Kind: "test", Target: "Survived", Labels: []string{"no", "yes"}}}
+	for _, name := range columns {
+		m.card.Columns = append(m.card.Columns, ml.Column{Name: name})
+	}
+	return m
+}
+
+// running is a node on the simulated computer of a test.
+type running struct {
+	*node.Node
+	t *simulation.T
+}
+
+func clientOf(n *running) *api.Client {
+	return api.NewClient(n.URL(), password(n)).On(n.t.Local.Machine)
+}
+func strangerOf(n *running) *api.Client { return api.NewClient(n.URL(), "").On(n.t.Local.Machine) }
+
+// start runs a node that joins others.
+func start(t *simulation.T, root, name string, m ml.Model, join ...*running) *running {
+	t.Helper()
+	return startAt(t, "127.0.0.1:0", root, name, m, join...)
+}
+
+func startAt(t *simulation.T, address, root, name string, m ml.Model, join ...*running) *running {
+	t.Helper()
+	return run(t, root, node.Config{Name: name, Model: m, Listen: address, LabelsFrom: []string{"ana"}}, join...)
+}
+
+// run starts any node, and waits until it has joined the others.
+func run(t *simulation.T, root string, c node.Config, join ...*running) *running {
+	t.Helper()
+	c.Machine = t.Local.MachineWith(root)
+	if c.Log == nil {
+		c.Log = slog.New(slog.DiscardHandler)
+	}
+	if c.Listen == "" {
+		c.Listen = "127.0.0.1:0"
+	}
+	for _, other := range join {
+		link, err := identity.ParseLink(other.JoinLink())
+		if err != nil {
+			t.Fatal(err)
+		}
+		c.Join = append(c.Join, link)
+	}
+	n, err := node.Start(t.Context(), c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { n.Close() })
+	if err := <-n.Joined(); err != nil {
+		t.Fatal(err)
+	}
+	return &running{n, t}
+}
+
+func addressOf(n *running) string {
+	return strings.Replace(n.URL(), "http://localhost", "127.0.0.1", 1)
+}
+
+func password(n *running) string {
+	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
+	return password
+}
+
+// eventually waits until ask returns what is wanted.
+func eventually(t testing.TB, want string, ask func() string) {
+	t.Helper()
+	var got string
+	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
+		if got = ask(); got == want {
+			return
+		}
+	}
+	t.Fatalf("got %s, want %s", got, want)
+}
+
+// consensus asks a node and returns the main parts of the answer.
+func consensus(n *running, query string) func() string {
+	return func() string {
+		var c api.Consensus
+		if err := json.Unmarshal([]byte(get(n, "/consensus?"+query)), &c); err != nil {
+			return err.Error()
+		}
+		return fmt.Sprintf("%s %s %d/%d: %s", c.Label, c.Status, c.Counted, c.Invited, c.Summary)
+	}
+}
+
+func get(n *running, path string, password ...string) string {
+	req, _ := http.NewRequest(http.MethodGet, n.URL()+path, nil)
+	req.Header.Set("Authorization", "Bearer "+strings.Join(password, ""))
+	resp, err := n.t.Local.Client().Do(req)
+	if err != nil {
+		return err.Error()
+	}
+	defer resp.Body.Close()
+	body, _ := io.ReadAll(resp.Body)
+	return string(body)
+}
+
+// owner is a node with a table of its own.
+func owner(t testing.TB, name, csv string) node.Config {
+	t.Helper()
+	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	model, err := train.New(t.Context(), table, train.Options{Kind: "linear"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return node.Config{Name: name, Model: model, Table: table, Groups: centroids.FromDataset(table, 0, model.Card())}
+}
+
+// town returns houses whose usual price is multiplied by a factor.
+func town(t testing.TB, name string, times float64) node.Config {
+	t.Helper()
+	return owner(t, name, houseTable(houses(200, uint64(name[0])), times))
+}
+
+func lending(t testing.TB, c node.Config) node.Config {
+	t.Helper()
+	var err error
+	if c.LentFile, err = lent.Encode(c.Model, ""); err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+func runAll(t *simulation.T, root string, configs ...node.Config) (nodes []*running) {
+	t.Helper()
+	for i, c := range configs {
+		nodes = append(nodes, run(t, root, c, nodes[:min(i, 1)]...))
+	}
+	return nodes
+}
