@@ -10,6 +10,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/node/api"
 	"caucus/node/model/upstream"
+	"caucus/node/nodetest"
 	"caucus/tests/simulation"
 )
 
@@ -45,7 +46,7 @@ func TestOnlyItsOwnerReadsTheErrorOfAnApp(t *testing.T) {
 				get(bo, "/predict"+row),
 				post(bo, "/v2/models/bo/infer", tensor),
 				get(ana, "/consensus"+row),
-				get(ana, "/consensus"+row, password(ana)),
+				get(ana, "/consensus"+row, nodetest.Password(ana.Node)),
 			} {
 				if strings.Contains(reply, "own words") || !strings.Contains(reply, want) {
 					t.Errorf("status %d: %s", code, reply)

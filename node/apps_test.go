@@ -16,6 +16,7 @@ import (
 	"caucus/node/addon/batch"
 	"caucus/node/api"
 	"caucus/node/model/upstream"
+	"caucus/node/nodetest"
 	"caucus/node/note"
 	"caucus/tests/simulation"
 )
@@ -129,7 +130,7 @@ func TestTeammatesSeeAnAppGoDownAndComeBack(t *testing.T) {
 		app.isDown.Store(false)
 		for _, n := range []*running{ana, bo, late} {
 			eventually(t, "3", func() string {
-				return fmt.Sprint(strings.Count(get(n, "/members", password(n)), `"state":"online","since"`))
+				return fmt.Sprint(strings.Count(get(n, "/members", nodetest.Password(n.Node)), `"state":"online","since"`))
 			})
 		}
 		before := app.requests.Load()
@@ -149,7 +150,7 @@ func TestAnAppThatRepliesWith429IsBusy(t *testing.T) {
 		for _, n := range []*running{ana, bo} {
 			shows(t, n, "/consensus?feature0=7.7&feature1=3&feature2=6.1&feature3=2.3&wait=all", "bo is busy")
 		}
-		batch := crowd(ana, 1, "/consensus", `{"instances": [[5.1, 3.5, 1.4, 0.2], [7.7, 3, 6.1, 2.3]]}`, password(ana))
+		batch := crowd(ana, 1, "/consensus", `{"instances": [[5.1, 3.5, 1.4, 0.2], [7.7, 3, 6.1, 2.3]]}`, nodetest.Password(ana.Node))
 		if !strings.Contains(batch[0], "the model server of bo was too busy for some rows") {
 			t.Error(batch)
 		}

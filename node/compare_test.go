@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"caucus/node/api"
+	"caucus/node/nodetest"
 	"caucus/tests/simulation"
 )
 
@@ -77,7 +78,7 @@ func TestDataMismatchesAreReportedToBothNodes(t *testing.T) {
 				check("doctor", doctor, c.want)
 			}
 			var answer api.Consensus
-			_ = json.Unmarshal([]byte(get(nodes[0], "/consensus?wait=all&timeout=1m&for=anyone&"+whole, password(nodes[0]))), &answer)
+			_ = json.Unmarshal([]byte(get(nodes[0], "/consensus?wait=all&timeout=1m&for=anyone&"+whole, nodetest.Password(nodes[0].Node))), &answer)
 			check("the answer", strings.Join(answer.Notes, " "), c.want)
 			if c.untouched != "" {
 				check("another answer", strings.Join(reply(t, nodes[0], c.untouched+"&for=anyone").Notes, " "), "")

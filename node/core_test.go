@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/cluster/identity"
 	"caucus/node"
+	"caucus/node/nodetest"
 	"caucus/tests/simulation"
 )
 
@@ -18,7 +18,7 @@ func runCore(t *simulation.T, root string, c node.Config, join ...*running) *run
 	c.Listen = "127.0.0.1:0"
 	c.Log = slog.New(slog.DiscardHandler)
 	for _, other := range join {
-		c.Join = append(c.Join, must(identity.ParseLink(other.JoinLink())))
+		c.Join = append(c.Join, nodetest.Link(t, other.Node))
 	}
 	n := must(node.StartCore(t.Context(), c))
 	t.Cleanup(func() { n.Close() })
@@ -41,12 +41,12 @@ func testCoreOnlyNodeServesOnlyCoreRoutes(t *simulation.T) {
 		eventually(t, "yes ok 3/3: 2 of 3 predict yes, ana predicts no", consensus(n, "wait=all&Age=29"))
 	}
 	for _, path := range []string{"/predict?Age=29", "/card", "/members", "/weights", "/doctor", "/privacy", "/compare"} {
-		if reply := get(ana, path, password(ana)); !json.Valid([]byte(reply)) || strings.Contains(reply, `"detail":`) {
+		if reply := get(ana, path, nodetest.Password(ana.Node)); !json.Valid([]byte(reply)) || strings.Contains(reply, `"detail":`) {
 			t.Errorf("the core route %s replies %s", path, reply)
 		}
 	}
 	for _, path := range []string{"/evaluate", "/labels", "/board", "/hand-out", "/files", "/pack", "/table"} {
-		if reply := get(ana, path, password(ana)); !strings.Contains(reply, `"status":404`) || !strings.Contains(reply, `"detail":`) {
+		if reply := get(ana, path, nodetest.Password(ana.Node)); !strings.Contains(reply, `"status":404`) || !strings.Contains(reply, `"detail":`) {
 			t.Errorf("the route %s belongs to an add-on, but replies %s", path, reply)
 		}
 	}

@@ -22,6 +22,7 @@ import (
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/node/nodetest"
 	"caucus/tests/simulation"
 )
 
@@ -51,10 +52,7 @@ func aDay(t *simulation.T, root string, lender *running, out *told) *running {
 	if err != nil {
 		t.Fatal(err)
 	}
-	link, err := identity.ParseLink(lender.JoinLink())
-	if err != nil {
-		t.Fatal(err)
-	}
+	link := nodetest.Link(t, lender.Node)
 	started, err := node.Start(t.Context(), node.Config{
 		Machine: t.Local.MachineWith(root),
 		Name:    "ana", Model: model, Table: iris, Groups: centroids.FromDataset(iris, 0, model.Card()), LabelsFrom: []string{"ben"},

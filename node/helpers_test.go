@@ -5,13 +5,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"log/slog"
 	"net/http"
 	"strings"
 	"testing"
-	"time"
 
-	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
@@ -19,6 +16,7 @@ import (
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/model/lent"
+	"caucus/node/nodetest"
 	"caucus/tests/simulation"
 )
 
@@ -56,7 +54,7 @@ type running struct {
 }
 
 func clientOf(n *running) *api.Client {
-	return api.NewClient(n.URL(), password(n)).On(n.t.Local.Machine)
+	return api.NewClient(n.URL(), nodetest.Password(n.Node)).On(n.t.Local.Machine)
 }
 func strangerOf(n *running) *api.Client { return api.NewClient(n.URL(), "").On(n.t.Local.Machine) }
 
@@ -75,49 +73,25 @@ func startAt(t *simulation.T, address, root, name string, m ml.Model, join ...*r
 func run(t *simulation.T, root string, c node.Config, join ...*running) *running {
 	t.Helper()
 	c.Machine = t.Local.MachineWith(root)
-	if c.Log == nil {
-		c.Log = slog.New(slog.DiscardHandler)
-	}
-	if c.Listen == "" {
-		c.Listen = "127.0.0.1:0"
-	}
 	for _, other := range join {
-		link, err := identity.ParseLink(other.JoinLink())
-		if err != nil {
-			t.Fatal(err)
-		}
-		c.Join = append(c.Join, link)
+		c.Join = append(c.Join, nodetest.Link(t, other.Node))
 	}
-	n, err := node.Start(t.Context(), c)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { n.Close() })
-	if err := <-n.Joined(); err != nil {
-		t.Fatal(err)
-	}
-	return &running{n, t}
+	return &running{nodetest.Start(t, c), t}
 }
 
 func addressOf(n *running) string {
 	return strings.Replace(n.URL(), "http://localhost", "127.0.0.1", 1)
 }
 
-func password(n *running) string {
-	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
-	return password
-}
-
 // eventually waits until ask returns what is wanted.
 func eventually(t testing.TB, want string, ask func() string) {
 	t.Helper()
-	var got string
-	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
-		if got = ask(); got == want {
-			return
+	nodetest.Await(t, func() error {
+		if got := ask(); got != want {
+			return fmt.Errorf("got %s, want %s", got, want)
 		}
-	}
-	t.Fatalf("got %s, want %s", got, want)
+		return nil
+	})
 }
 
 // consensus asks a node and returns the main parts of the answer.

@@ -3,7 +3,6 @@ package node_test
 import (
 	"errors"
 	"fmt"
-	"log/slog"
 	"net/http"
 	"path/filepath"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"caucus/cluster/session"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/node/nodetest"
 	"caucus/tests/simulation"
 )
 
@@ -25,14 +25,9 @@ func follow(t *simulation.T, root, name, address, text string) (*running, error)
 	if err != nil {
 		t.Fatal(err)
 	}
-	n, err := node.Start(t.Context(), node.Config{
-		Name: name, Model: passengers(1, "Age"), Listen: address, Join: []identity.Link{link},
-		Machine: t.Local.MachineWith(root), Log: slog.New(slog.DiscardHandler),
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { n.Close() })
+	c := node.Config{Name: name, Model: passengers(1, "Age"), Listen: address, Join: []identity.Link{link}}
+	c.Machine = t.Local.MachineWith(root)
+	n := nodetest.Launch(t, c)
 	return &running{n, t}, <-n.Joined()
 }
 
@@ -116,7 +111,7 @@ func TestANodeIsNotReadyBeforeItHasJoined(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		const address = "127.0.0.1:6002"
 		model := passengers(1, "Age")
-		link, _ := identity.ParseLink(start(t, t.TempDir(), "ana", model).JoinLink())
+		link := nodetest.Link(t, start(t, t.TempDir(), "ana", model).Node)
 		laptop := t.Local.MachineWith(t.TempDir())
 		write := laptop.Disk
 		var hasProbed atomic.Bool
@@ -129,11 +124,7 @@ func TestANodeIsNotReadyBeforeItHasJoined(t *testing.T) {
 			return write(path, text)
 		}
 		c := node.Config{Name: "bo", Model: model, Listen: address, Join: []identity.Link{link}, Machine: laptop}
-		bo, err := node.Start(t.Context(), c)
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer bo.Close()
+		bo := nodetest.Launch(t, c)
 		if err := <-bo.Joined(); err != nil || !hasProbed.Load() {
 			t.Errorf("joining: %v; probed: %v", err, hasProbed.Load())
 		}

@@ -17,6 +17,7 @@ import (
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/model/lent"
+	"caucus/node/nodetest"
 	"caucus/tests/simulation"
 )
 
@@ -150,7 +151,7 @@ func testLocalInferenceSendsNoInputRow(t *simulation.T) {
 	if want := "2 of 3 predict setosa; cy was not queried (bo voted through its model, lent today)"; c.Summary != want {
 		t.Errorf("got %s, want %s", c.Summary, want)
 	}
-	if rounds := get(other, "/rounds", password(other)); cy.asked.Load() != 0 || strings.Contains(rounds, "setosa") {
+	if rounds := get(other, "/rounds", nodetest.Password(other.Node)); cy.asked.Load() != 0 || strings.Contains(rounds, "setosa") {
 		t.Errorf("cy was asked %d times, and heard %s", cy.asked.Load(), rounds)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"caucus/ml/onnx"
 	"caucus/node/model/llm"
 	"caucus/node/model/upstream"
+	"caucus/node/nodetest"
 	"caucus/tests/simulation"
 )
 
@@ -60,7 +61,7 @@ func testModelFileWithOtherFeatureOrderDoesNotVote(t *simulation.T) {
 func shows(t testing.TB, n *running, path, words string) {
 	t.Helper()
 	eventually(t, words, func() string {
-		if reply := get(n, path, password(n)); !strings.Contains(reply, words) {
+		if reply := get(n, path, nodetest.Password(n.Node)); !strings.Contains(reply, words) {
 			return reply
 		}
 		return words

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"caucus/ml"
+	"caucus/node/nodetest"
 	"caucus/tests/simulation"
 )
 
@@ -91,7 +92,7 @@ func TestOverloadShedsOnlyGuests(t *testing.T) {
 				asked = bo
 			}
 			if c.hasPassword {
-				secret = password(asked)
+				secret = nodetest.Password(asked.Node)
 			}
 			replies := crowd(asked, clients, c.path, c.body, secret)
 			served := countWith(replies, c.served)

@@ -13,6 +13,7 @@ import (
 	"caucus/node/addon/pack"
 	"caucus/node/api"
 	"caucus/node/model/lent"
+	"caucus/node/nodetest"
 	"caucus/tests/simulation"
 )
 
@@ -58,7 +59,7 @@ func testPackPredictsLikeLiveTeam(t *simulation.T) {
 	z, _ := gzip.NewReader(bytes.NewReader(packed.File))
 	text, _ := io.ReadAll(z)
 	_, token, _ := strings.Cut(ana.JoinLink(), "#join=")
-	for _, secret := range []string{token, password(ana), ana.Members(t.Context()).Self, "127.0.0.1", "4.98765"} {
+	for _, secret := range []string{token, nodetest.Password(ana.Node), ana.Members(t.Context()).Self, "127.0.0.1", "4.98765"} {
 		if bytes.Contains(text, []byte(secret)) {
 			t.Errorf("the file has %s", secret)
 		}

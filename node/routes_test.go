@@ -15,6 +15,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
+	"caucus/node/nodetest"
 	"caucus/tests/simulation"
 )
 
@@ -61,7 +62,7 @@ func testOnlyPublicRoutesWorkWithoutPassword(t *simulation.T) {
 			t.Errorf("%s %s: %s, want %d", c.method, c.path, resp.Status, c.status)
 		}
 		if c.status == 401 && c.method == "GET" && c.path != "/events" {
-			req.Header.Set("Authorization", "Bearer "+password(n))
+			req.Header.Set("Authorization", "Bearer "+nodetest.Password(n.Node))
 			if resp, err = t.Local.Client().Do(req); err != nil || resp.StatusCode != 200 {
 				t.Errorf("%s with the password: %v %v", c.path, resp, err)
 			}
@@ -140,7 +141,7 @@ func testLargeRequestsNeedPassword(t *simulation.T) {
 		rows     int
 		password string
 		status   int
-	}{{1000, "", 200}, {30_000, "", 400}, {400_000, "", 413}, {30_000, password(n), 200}} {
+	}{{1000, "", 200}, {30_000, "", 400}, {400_000, "", 413}, {30_000, nodetest.Password(n.Node), 200}} {
 		if got := ask(c.rows, c.password); got != c.status {
 			t.Errorf("%d rows, password %q: %d, want %d", c.rows, c.password, got, c.status)
 		}

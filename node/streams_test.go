@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"caucus/ml/dataset"
+	"caucus/node/nodetest"
 	"caucus/tests/simulation"
 )
 
@@ -14,7 +15,7 @@ func TestOpenPageDoesNotDelayAStop(t *testing.T) {
 		for _, route := range []string{"/events", "/events/public"} {
 			n := startLender(t, t.TempDir(), "ana", "tree", dataset.Iris())
 			request, _ := http.NewRequest("POST", n.URL()+route, nil)
-			request.Header.Set("Authorization", "Bearer "+password(n))
+			request.Header.Set("Authorization", "Bearer "+nodetest.Password(n.Node))
 			reply, err := t.Local.Client().Do(request)
 			if err != nil || reply.StatusCode != http.StatusOK {
 				t.Fatal(reply, err)

@@ -12,6 +12,7 @@ import (
 	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/node"
+	"caucus/node/nodetest"
 	"caucus/node/team"
 	"caucus/tests/simulation"
 )
@@ -32,7 +33,7 @@ func testValidationSendsOnlyCentroids(t *simulation.T) {
 			t.Errorf("it was sent %s, and the card says %s", got, want)
 		}
 	}
-	if len(heard) > 0 || len(spy.Cluster.Records().Records()) > 0 || told.Credit != nil || told.LabelsDigest.Rows > 0 || get(n, "/rounds", password(n)) != "[]\n" {
+	if len(heard) > 0 || len(spy.Cluster.Records().Records()) > 0 || told.Credit != nil || told.LabelsDigest.Rows > 0 || get(n, "/rounds", nodetest.Password(n.Node)) != "[]\n" {
 		t.Errorf("it was sent %d more things, and the card %+v", len(heard), told.Card)
 	}
 }
@@ -59,7 +60,7 @@ func spyOn(t *simulation.T, root string, n *running, bo node.Config, card team.C
 			return nil, nil
 		})
 	}
-	link, _ := identity.ParseLink(n.JoinLink())
+	link := nodetest.Link(t, n.Node)
 	if err := cmp.Or(c.Start(t.Context()), c.Join(t.Context(), link)); err != nil {
 		t.Fatal(err)
 	}

@@ -39,7 +39,7 @@ var layers = [][]string{
 	{"internal/agent", "internal/aggregate"},
 	{"internal/cli"},
 	{"cmd/caucus"},
-	{"bench", "tests"},
+	{"bench", "tests", "node/nodetest"},
 }
 
 // layerOf returns the folder in layers to which a package belongs, or "".

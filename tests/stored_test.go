@@ -27,6 +27,7 @@ import (
 	"caucus/node"
 	"caucus/node/addon/pack"
 	"caucus/node/api"
+	"caucus/node/nodetest"
 	"caucus/node/team"
 	"caucus/tests/program"
 	"caucus/tests/simulation"
@@ -176,8 +177,7 @@ func (r release) checkTeam(t *simulation.T) {
 func (r release) checkPack(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	packed := must(pack.Read(must(os.ReadFile(r.path("team.caucus")))))
-	n := must(node.Start(t.Context(), node.Config{Model: packed, Listen: "127.0.0.1:0"}))
-	defer n.Close()
+	n := nodetest.Start(t, node.Config{Model: packed})
 	got, want := r.predict(t, n.URL()), stored[api.Predictions](r.path("team.json"))
 	if !slices.Equal(got.Labels, want.Labels) || len(packed.View().Voters) != 2 {
 		t.Errorf("%d members say %q, want 2 that say %q", len(packed.View().Voters), got.Labels, want.Labels)
@@ -196,8 +196,7 @@ func TestStoredPackWithFixedWeights(t *testing.T) {
 func (r release) checkFixedWeights(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	packed := must(pack.Read(must(os.ReadFile(r.path("weighted.caucus")))))
-	n := must(node.Start(t.Context(), node.Config{Model: packed, Listen: "127.0.0.1:0"}))
-	defer n.Close()
+	n := nodetest.Start(t, node.Config{Model: packed})
 	got, want := r.predict(t, n.URL()), stored[api.Predictions](r.path("weighted.json"))
 	if !slices.EqualFunc(slices.Concat(got.Probabilities...), slices.Concat(want.Probabilities...), near) {
 		t.Errorf("got %v, want %v", got.Probabilities, want.Probabilities)
@@ -317,9 +316,8 @@ func TestPreviousReleaseHasStoredFiles(t *testing.T) {
 func TestOldPackShowsCategoriesOnlyToOwner(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	packed := must(pack.Read(must(os.ReadFile("tests/testdata/0.3.0/team.caucus"))))
-	n := must(node.Start(t.Context(), node.Config{Model: packed, Listen: "127.0.0.1:0"}))
-	defer n.Close()
-	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
+	n := nodetest.Start(t, node.Config{Model: packed})
+	password := nodetest.Password(n)
 	for password, sees := range map[string]bool{"": false, password: true} {
 		client := api.NewClient(n.URL(), password)
 		typo := api.Features{ByName: map[string]ml.Value{"km": ml.Number(3), "bike": ml.Text("carg")}}
@@ -333,9 +331,8 @@ func TestOldPackShowsCategoriesOnlyToOwner(t *testing.T) {
 func TestGuestsSeeNoExactRangeOfAnOldPack(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	packed := must(pack.Read(must(os.ReadFile("tests/testdata/0.11.0/team.caucus"))))
-	n := must(node.Start(t.Context(), node.Config{Model: packed, Listen: "127.0.0.1:0"}))
-	defer n.Close()
-	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
+	n := nodetest.Start(t, node.Config{Model: packed})
+	password := nodetest.Password(n)
 	for password, sees := range map[string]bool{"": false, password: true} {
 		card := must(api.NewClient(n.URL(), password).Card(t.Context()))
 		if mass := card.Columns[card.Find("mass")]; mass.HasRange() != sees {
@@ -428,12 +425,11 @@ func (r release) startAna(ana *owner) *api.Client {
 // startWith starts a node with a model file.
 func startWith(t *testing.T, file string) *api.Client {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
-	c := node.Config{StateRoot: t.TempDir(), Listen: "127.0.0.1:0", For: api.ForAnyone}
+	c := node.Config{StateRoot: t.TempDir(), For: api.ForAnyone}
 	c.Model = must(train.Load(bytes.NewReader(must(os.ReadFile(file)))))
 	c.DrainTimeout = time.Millisecond // no request is in flight when the test ends
-	n := must(node.Start(t.Context(), c))
-	t.Cleanup(func() { n.Close() })
-	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
+	n := nodetest.Start(t, c)
+	password := nodetest.Password(n)
 	return api.NewClient(n.URL(), password)
 }
 

@@ -2,7 +2,6 @@ package privacy_test
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"io"
 	"log/slog"
@@ -20,6 +19,7 @@ import (
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/node/nodetest"
 	"caucus/tests/simulation"
 )
 
@@ -79,19 +79,11 @@ func start(t *simulation.T, c node.Config, join ...running) running {
 		c.Join = append(c.Join, other.link())
 	}
 	c.Machine = t.Local.MachineWith(t.TempDir())
-	n, err := node.Start(context.Background(), c)
-	check(t, err)
-	t.Cleanup(func() { n.Close() })
-	check(t, <-n.Joined())
-	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
-	return running{n, api.NewClient(n.URL(), password).On(c.Machine), t}
+	n := nodetest.Start(t, c)
+	return running{n, api.NewClient(n.URL(), nodetest.Password(n)).On(c.Machine), t}
 }
 
-func (n running) link() identity.Link {
-	link, err := identity.ParseLink(n.JoinLink())
-	check(n.t, err)
-	return link
-}
+func (n running) link() identity.Link { return nodetest.Link(n.t, n.Node) }
 
 // stranger sends a request such as "GET /card" or "POST /predict [1]", and returns the status and the reply.
 func (n running) stranger(request string) string { return n.send(request, "") }
@@ -147,15 +139,12 @@ func check(t testing.TB, err error) {
 // eventually waits until what ask returns has a text.
 func eventually(t testing.TB, want string, ask func() any) {
 	t.Helper()
-	for end := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
-		got := fmt.Sprint(ask())
-		if strings.Contains(got, want) {
-			return
+	nodetest.Await(t, func() error {
+		if got := fmt.Sprint(ask()); !strings.Contains(got, want) {
+			return fmt.Errorf("got %s, want %s", got, want)
 		}
-		if time.Now().After(end) {
-			t.Fatalf("got %s, want %s", got, want)
-		}
-	}
+		return nil
+	})
 }
 
 func has(t testing.TB, text string, wanted ...string) {

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"log/slog"
 	"net/http"
 	"path/filepath"
 	"strings"
@@ -16,11 +15,11 @@ import (
 	"testing"
 	"time"
 
-	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/node"
 	"caucus/node/addon/batch"
 	"caucus/node/api"
+	"caucus/node/nodetest"
 	"caucus/tests/simulation"
 )
 
@@ -147,7 +146,7 @@ func TestGuestsShareLimitedDiskSpace(t *testing.T) {
 func TestOnlyTheOwnerUploadsOtherFormatsAndSizes(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		n := start(t, node.Config{Name: "ana"})
-		_, password, _ := strings.Cut(n.WebUILink(), "#password=")
+		password := nodetest.Password(n)
 		inDocker := []string{"Authorization: Bearer " + password, "Via: 1.1 docker"}
 		var packed bytes.Buffer
 		z := gzip.NewWriter(&packed)
@@ -200,20 +199,8 @@ func (m counting) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, 
 
 func startCounting(t *simulation.T, name string, team ...*node.Node) (*node.Node, *atomic.Int64) {
 	model := counting{rows: new(atomic.Int64)}
-	c := node.Config{Name: name, Model: model, Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler), Machine: t.Local.Machine}
-	for _, other := range team {
-		link, err := identity.ParseLink(other.JoinLink())
-		if err != nil {
-			t.Fatal(err)
-		}
-		c.Join = append(c.Join, link)
-	}
-	n, err := node.Start(t.Context(), c)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { n.Close() })
-	return n, model.rows
+	c := node.Config{Name: name, Model: model, Machine: t.Local.Machine}
+	return nodetest.Launch(t, c, team...), model.rows
 }
 
 func TestSmallFileGetsATurnBetweenTheChunksOfALargeOne(t *testing.T) {

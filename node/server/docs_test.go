@@ -12,17 +12,14 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"caucus/node"
+	"caucus/node/nodetest"
 	"caucus/tests/headless"
 )
 
 // The examples at /docs work as they are.
 func TestDocsCanBeTried(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
-	n, err := node.Start(t.Context(), node.Config{Model: survival{}, Listen: "127.0.0.1:0"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer n.Close()
+	n := nodetest.Start(t, node.Config{Model: survival{}})
 	ctx, cancel := headless.StartChromium(t)
 	defer cancel()
 	ctx, cancel = chromedp.NewContext(ctx)

@@ -11,6 +11,7 @@ import (
 
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/node/nodetest"
 	"caucus/tests/simulation"
 )
 
@@ -60,7 +61,7 @@ func testAnIgnoredOptionGetsANote(t *simulation.T) {
 }
 
 func asOwner(n *node.Node) string {
-	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
+	password := nodetest.Password(n)
 	return "Authorization: Bearer " + password
 }
 

@@ -3,15 +3,14 @@ package server_test
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
-	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/node"
+	"caucus/node/nodetest"
 	"caucus/tests/simulation"
 )
 
@@ -41,24 +40,8 @@ func (e *echo) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error
 func startEcho(t *simulation.T, name, column string, others ...*node.Node) (*node.Node, *echo) {
 	t.Helper()
 	model := &echo{column: column}
-	c := node.Config{Name: name, Model: model, Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}
-	for _, other := range others {
-		link, err := identity.ParseLink(other.JoinLink())
-		if err != nil {
-			t.Fatal(err)
-		}
-		c.Join = append(c.Join, link)
-	}
-	c.Machine = t.Local.MachineWith(t.TempDir())
-	n, err := node.Start(t.Context(), c)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { n.Close() })
-	if err := <-n.Joined(); err != nil {
-		t.Fatal(err)
-	}
-	return n, model
+	c := node.Config{Name: name, Model: model, Machine: t.Local.MachineWith(t.TempDir())}
+	return nodetest.Start(t, c, others...), model
 }
 
 func TestHereOptionKeepsInputRowLocal(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"caucus/node/api/columnar"
+	"caucus/node/nodetest"
 	"caucus/tests/simulation"
 )
 
@@ -13,7 +14,7 @@ func TestOwnerRequestsHaveMemoryLimit(t *testing.T) { simulation.Run(t, testOwne
 
 func testOwnersMemory(t *simulation.T) {
 	ana, _ := startEcho(t, "ana", "town")
-	_, password, _ := strings.Cut(ana.WebUILink(), "#password=")
+	password := nodetest.Password(ana)
 	ages := func(rows int) string {
 		return fmt.Sprintf(`{"rows":%d,"columns":[null],"meta":{"names":["Age"]}}`+"\n%s", rows, make([]byte, 8*rows))
 	}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"caucus/node"
+	"caucus/node/nodetest"
 	"caucus/node/server"
 	"caucus/tests/simulation"
 )
@@ -59,7 +60,7 @@ func TestServedMetricsAreDocumented(t *testing.T) { simulation.Run(t, testServed
 
 func testServedMetricsAreDocumented(t *simulation.T) {
 	n := start(t, node.Config{Name: "ana"})
-	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
+	password := nodetest.Password(n)
 	ask(t, n, "GET", "/consensus?Age=60", "")
 	ask(t, n, "GET", "/weights", "", "Authorization: Bearer "+password) // waits for the weights
 	_, text := ask(t, n, "GET", "/metrics", "", "Authorization: Bearer "+password)

@@ -2,12 +2,12 @@ package server_test
 
 import (
 	"io"
-	"log/slog"
 	"strings"
 	"testing"
 
 	"caucus/ml"
 	"caucus/node"
+	"caucus/node/nodetest"
 	"caucus/tests/simulation"
 )
 
@@ -25,13 +25,7 @@ func TestForParameterMayNameAnUnusedColumn(t *testing.T) {
 }
 
 func testForParameterMayNameAnUnusedColumn(t *simulation.T) {
-	config := node.Config{Model: leavesOut{&echo{column: "town"}}, Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}
-	config.Machine = t.Local.Machine
-	n, err := node.Start(t.Context(), config)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer n.Close()
+	n := nodetest.Start(t, node.Config{Model: leavesOut{&echo{column: "town"}}, Machine: t.Local.Machine})
 	for _, c := range []struct {
 		path   string
 		status int

@@ -7,15 +7,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"log/slog"
 	"slices"
 	"strings"
 	"testing"
 
-	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/node/nodetest"
 	"caucus/tests/simulation"
 )
 
@@ -44,25 +43,14 @@ func (w wide) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error)
 	return out, nil
 }
 
-func startWide(t *simulation.T, name string, model wide, join ...identity.Link) *node.Node {
-	c := node.Config{Name: name, Model: model, Join: join, Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}
-	c.Machine = t.Local.MachineWith(t.TempDir())
-	n, err := node.Start(t.Context(), c)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { n.Close() })
-	if err := <-n.Joined(); err != nil {
-		t.Fatal(err)
-	}
-	return n
+func startWide(t *simulation.T, name string, model wide, team ...*node.Node) *node.Node {
+	return nodetest.Start(t, node.Config{Name: name, Model: model, Machine: t.Local.MachineWith(t.TempDir())}, team...)
 }
 
 func TestMemberThatFailsOnOnePartOfABatchVotesOnTheOthers(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana := startWide(t, "ana", wide{failsOn: 0})
-		link, _ := identity.ParseLink(ana.JoinLink())
-		startWide(t, "bo", wide{failsOn: -1}, link)
+		startWide(t, "bo", wide{failsOn: -1}, ana)
 		const half = 1100 // one part
 		rest := strings.Repeat(",0", wideColumns-1) + "]"
 		rows := slices.Concat(slices.Repeat([]string{"[0" + rest}, half), slices.Repeat([]string{"[1" + rest}, half))

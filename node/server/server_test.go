@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"io"
-	"log/slog"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -15,6 +14,7 @@ import (
 	"caucus/ml"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/node/nodetest"
 	"caucus/tests/simulation"
 )
 
@@ -44,17 +44,9 @@ func (survival) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, erro
 
 func start(t *simulation.T, c node.Config) *node.Node {
 	t.Helper()
-	c.Model, c.Listen, c.Log = survival{}, "127.0.0.1:0", slog.New(slog.DiscardHandler)
+	c.Model = survival{}
 	c.Machine = t.Local.Machine
-	n, err := node.Start(t.Context(), c)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { n.Close() })
-	if err := <-n.Joined(); err != nil {
-		t.Fatal(err)
-	}
-	return n
+	return nodetest.Start(t, c)
 }
 
 // ask sends a request with headers such as "Accept: text/html".
@@ -154,15 +146,12 @@ func TestResponseStatusAndContentType(t *testing.T) {
 func testResponseStatusAndContentType(t *simulation.T) {
 	root := t.Local.Machine.Home
 	ana := start(t, node.Config{Name: "ana"})
-	link, err := identity.ParseLink(ana.JoinLink())
-	if err != nil {
-		t.Fatal(err)
-	}
+	link := nodetest.Link(t, ana)
 	start(t, node.Config{Name: "bo", Join: []identity.Link{link}})
 	if err := os.Rename(filepath.Join(root, "nodes", "ana"), filepath.Join(root, "gone")); err != nil { // ana cannot write down the new token
 		t.Fatal(err)
 	}
-	_, password, _ := strings.Cut(ana.WebUILink(), "#password=")
+	password := nodetest.Password(ana)
 	for _, c := range []struct {
 		method, path, accept string
 		status               int

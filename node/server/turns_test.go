@@ -3,7 +3,6 @@ package server_test
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"net/http"
 	"strings"
 	"sync"
@@ -12,6 +11,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node"
+	"caucus/node/nodetest"
 	"caucus/tests/simulation"
 )
 
@@ -69,13 +69,7 @@ func TestGuestsTakeTurnsByWork(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			simulation.Run(t, func(t *simulation.T) {
 				model := newCrowded(c.features, c.classes)
-				ana, err := node.Start(t.Context(), node.Config{
-					Model: model, Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler), Machine: t.Local.Machine,
-				})
-				if err != nil {
-					t.Fatal(err)
-				}
-				defer ana.Close()
+				ana := nodetest.Start(t, node.Config{Model: model, Machine: t.Local.Machine})
 				var asking sync.WaitGroup
 				for range guests {
 					asking.Go(func() {

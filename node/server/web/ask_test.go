@@ -15,10 +15,11 @@ import (
 	"caucus/ml/dataset"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/node/nodetest"
 )
 
 func ownerOf(n *node.Node) *api.Client {
-	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
+	password := nodetest.Password(n)
 	return api.NewClient(n.URL(), password)
 }
 

@@ -15,6 +15,7 @@ import (
 	"caucus/ml"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/node/nodetest"
 )
 
 // expectCodePredicts runs the page's code in each language in a folder, and checks the label of the reply.
@@ -75,7 +76,7 @@ func TestCodeSnippetsSendFormValuesUnchanged(t *testing.T) {
 	bo := node.Config{Name: "bo", Model: matcher{ml.Row{ml.Text(awkward), ml.Number(3), ml.Number(-1e-7), {}}}}
 	bo.MembersOnly = true
 	startNode(t, bo, []*node.Node{ana})
-	_, password, _ := strings.Cut(ana.WebUILink(), "#password=")
+	password := nodetest.Password(ana)
 
 	p := open(t, ana.WebUILink())
 	p.see("#node", "Team of 2")

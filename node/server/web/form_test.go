@@ -13,6 +13,7 @@ import (
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/node/nodetest"
 )
 
 // buyers is a table of people in some cities. Few of them have a note.
@@ -82,7 +83,7 @@ func TestMemberNamesKeepTheirCase(t *testing.T) {
 	for i := range 60 {
 		labelled += fmt.Sprintf("%d.5,%t\n", 20+i%30, i%30 > 15)
 	}
-	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
+	password := nodetest.Password(n)
 	if _, err := api.NewClient(n.URL(), password).AddTable(t.Context(), api.TestTable{CSV: labelled}); err != nil {
 		t.Fatal(err)
 	}

@@ -3,7 +3,6 @@
 package web_test
 
 import (
-	"log/slog"
 	"strings"
 	"testing"
 
@@ -13,6 +12,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/train"
 	"caucus/node"
+	"caucus/node/nodetest"
 )
 
 func TestOneClickShowsAndCopiesTheInvitation(t *testing.T) {
@@ -37,7 +37,7 @@ func TestThePasswordCanBeTypedOnAPhone(t *testing.T) {
 	p.see("#login", "caucus invite --password")
 	p.enter("#password", "wröng"+kb.Enter)
 	p.see("#refused", "not the password")
-	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
+	password := nodetest.Password(n)
 	p.enter("#password", password+kb.Enter)
 	p.click("#to-team") // click waits for the new page
 	p.see("#members", "this node")
@@ -65,11 +65,7 @@ func TestThePageShowsTheAddressForPhones(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n, err := node.Start(t.Context(), node.Config{Model: model, Listen: "127.0.0.1:0", PublicURL: address, Log: slog.New(slog.DiscardHandler)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer n.Close()
+	n := nodetest.Start(t, node.Config{Model: model, PublicURL: address})
 	p := open(t, n.WebUILink())
 	p.click("#invite")
 	p.wait(`document.querySelector("#phone img")?.naturalWidth > 100`)

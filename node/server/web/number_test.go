@@ -14,6 +14,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/node"
 	"caucus/node/api"
+	"caucus/node/nodetest"
 )
 
 // houses is a table with prices, made up.
@@ -110,7 +111,7 @@ func TestRegressionAgreementUsesErrorOnLabelledRows(t *testing.T) {
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 2`)
 	p.click("#ask")
 	p.see("#answer .banner", "far apart")
-	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
+	password := nodetest.Password(n)
 	csv := "hour,temperature\n"
 	for i := range 40 {
 		csv += fmt.Sprintf("%d.%d,%d\n", i/2, i%2, i/2-10)

@@ -18,6 +18,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/ml/centroids"
 	"caucus/node"
+	"caucus/node/nodetest"
 )
 
 // notCompared are the forms and results, which a reload empties.
@@ -157,12 +158,7 @@ func (w *walk) comeOrGo() {
 		w.see("#members-online", "1 of 2")
 		return
 	}
-	bo, err := node.Start(w.t.Context(), w.config)
-	if err != nil {
-		w.t.Fatal(err)
-	}
-	w.t.Cleanup(func() { bo.Close() })
-	w.bo = bo
+	w.bo = nodetest.Launch(w.t, w.config)
 	w.see("#members-online", "2 of 2")
 }
 

@@ -16,6 +16,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node"
+	"caucus/node/nodetest"
 )
 
 // onScreen is JavaScript: one sees the whole element without scrolling.
@@ -118,7 +119,7 @@ func TestSavedImageHasPredictionAndNoSecret(t *testing.T) {
 	}
 	drawn := strings.Join(slices.DeleteFunc(p.requests(), func(url string) bool { return !strings.HasPrefix(url, "data:image/svg") }), "")
 	_, token, _ := strings.Cut(n.JoinLink(), "#join=")
-	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
+	password := nodetest.Password(n)
 	for text, want := range map[string]bool{"sepal_width": true, "virginica": true, token: false, password: false, "127.0.0.1": false} {
 		if strings.Contains(drawn, text) != want {
 			t.Errorf("%q is in the picture: %t", text, !want)

@@ -3,10 +3,8 @@
 package web_test
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"log/slog"
 	"slices"
 	"strings"
 	"testing"
@@ -17,6 +15,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/train"
 	"caucus/node"
+	"caucus/node/nodetest"
 )
 
 func TestOwnerPredictsLabelsAndRemovesMember(t *testing.T) {
@@ -268,23 +267,9 @@ func member(t *testing.T, table *dataset.Dataset, i int) node.Config {
 func startNode(t *testing.T, c node.Config, others []*node.Node) *node.Node {
 	t.Helper()
 	if len(others) > 0 {
-		link, err := identity.ParseLink(others[len(others)-1].JoinLink())
-		if err != nil {
-			t.Fatal(err)
-		}
-		c.Join = []identity.Link{link}
+		c.Join = []identity.Link{nodetest.Link(t, others[len(others)-1])}
 	}
-	c.Listen = cmp.Or(c.Listen, "127.0.0.1:0")
-	c.Log = slog.New(slog.DiscardHandler)
-	n, err := node.Start(t.Context(), c)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { n.Close() })
-	if err := <-n.Joined(); err != nil {
-		t.Fatal(err)
-	}
-	return n
+	return nodetest.Start(t, c)
 }
 
 func trained(t *testing.T, table *dataset.Dataset, kind string) ml.Model {
