@@ -62,7 +62,8 @@ func (c Config) card() team.Card {
 	return card
 }
 
-// withheldFeatures returns the table's features that c.Withheld or c.Drop names, in any spelling, and those that identify persons.
+// withheldFeatures returns the table's features that c.Withheld or c.Drop names, in any spelling, and those that
+// identify persons.
 func (c Config) withheldFeatures() []string {
 	if c.Table == nil {
 		return nil
@@ -101,7 +102,8 @@ func (c Config) LentFileDisclosure() string {
 	}
 	text := privacy.LentPredictionsDisclosure(lentpredictions.Count(c.LentFile))
 	if c.RowIDs != nil {
-		text += fmt.Sprintf(" Anyone who guesses a value of %s can also read its prediction, and your out-of-fold prediction for it.", c.RowIDs.Column)
+		text += " Anyone who guesses a value of " + c.RowIDs.Column +
+			" can also read its prediction, and your out-of-fold prediction for it."
 	}
 	if c.Groups != nil {
 		text += fmt.Sprintf(" It also contains your predictions for your %d centroids.", len(c.Groups.Rows))
@@ -113,7 +115,8 @@ func (c Config) LentFileDisclosure() string {
 // configuration would lend to teammates. It starts no node.
 func (c Config) Export(key *identity.Key) ([]byte, error) {
 	card := c.card()
-	return lend.WriteFile(key, c.Name, card, c.LentFile, heldout.New(heldout.Config{Table: c.Table, RowIDs: c.RowIDs}, c.Model, card.Least))
+	heldOut := heldout.New(heldout.Config{Table: c.Table, RowIDs: c.RowIDs}, c.Model, card.Least)
+	return lend.WriteFile(key, c.Name, card, c.LentFile, heldOut)
 }
 
 // PrivacyFacts returns the facts for the report on what data leaves this node, as far as they are known before it starts.
@@ -131,7 +134,8 @@ func (c Config) PrivacyFacts() privacy.Facts {
 	f.NotSent = c.NotSent
 	f.InNotebook = c.Setup.Fixed != "" && c.Setup.Command != nil // a container's node has no "caucus set" at all
 
-	if c.File != "" && c.HiddenTest.Taken == nil && c.HiddenTest.Offered == nil { // a handed-out table's file name is just a hash
+	isHandedOut := c.HiddenTest.Taken != nil || c.HiddenTest.Offered != nil
+	if c.File != "" && !isHandedOut { // a handed-out table's file name is just a hash
 		f.File = filepath.Base(c.File)
 	}
 	for _, member := range c.Mailed {
@@ -211,7 +215,8 @@ func (c Config) privacyFlags() (flags string) {
 	if len(c.Drop) > 0 { // "+" adds to the teammate's own --drop list instead of replacing it
 		flags = " --drop " + shell.Quote("+"+shell.Columns(c.Drop))
 	}
-	if c.Table != nil && c.Table.PersonColumn != "" && !dataset.IsNoPersons(c.Table.PersonColumn) { // a teammate may lack a column called none
+	hasPersonColumn := c.Table != nil && c.Table.PersonColumn != ""
+	if hasPersonColumn && !dataset.IsNoPersons(c.Table.PersonColumn) { // a teammate may lack a column called none
 		flags += shell.Flag("person", c.Table.PersonColumn)
 	}
 	if c.MinRows > centroids.MinRows || c.MinRows == 0 {

@@ -44,7 +44,8 @@ func listen(c Config) (net.Listener, error) {
 		if l, err = c.Machine.Listen(net.JoinHostPort(host, port)); err == nil {
 			_, port, _ := net.SplitHostPort(l.Addr().String())
 			if err := c.Folder.WriteOrRetry(portFile, []byte(port)); err != nil {
-				cmp.Or(c.Log, slog.Default()).Warn("saving the port failed, so it may change at the next start", "error", err)
+				log := cmp.Or(c.Log, slog.Default())
+				log.Warn("saving the port failed, so it may change at the next start", "error", err)
 			}
 			return l, nil
 		}
@@ -54,8 +55,10 @@ func listen(c Config) (net.Listener, error) {
 
 // callsLocalPort reports whether a port of this machine belongs to the node's model server, or to a node that it joins.
 func (c Config) callsLocalPort(port, lastPort string) bool {
-	called := slices.DeleteFunc(slices.Clone(c.Join), func(l identity.Link) bool { return isOwnLink(l, c.Folder, lastPort) })
-	if server, err := url.Parse("http://" + strings.TrimPrefix(strings.TrimPrefix(c.ServerURL, "http://"), "https://")); err == nil {
+	isOwn := func(l identity.Link) bool { return isOwnLink(l, c.Folder, lastPort) }
+	called := slices.DeleteFunc(slices.Clone(c.Join), isOwn)
+	withoutScheme := strings.TrimPrefix(strings.TrimPrefix(c.ServerURL, "http://"), "https://")
+	if server, err := url.Parse("http://" + withoutScheme); err == nil {
 		called = append(called, identity.Link{URL: "http://" + server.Host})
 	}
 	hasPort := func(l identity.Link) bool { return strings.HasSuffix(l.URL, ":"+port) && c.Machine.IsLocal(l.URL) }

@@ -29,8 +29,8 @@ import (
 // Docker kills a container after 10 s.
 const DefaultDrainTimeout = 7 * time.Second
 
-// noticePeriod is the longest time that a draining port stays open. If it were longer, a request accepted at its end would have
-// little time left.
+// noticePeriod is the longest time that a draining port stays open. If it were longer, a request accepted at its
+// end would have little time left.
 const noticePeriod = time.Second
 
 // lastCallPeriod is how long open connections may still send a request after the listener has closed. A request that is on
@@ -141,12 +141,13 @@ func isJoinRequest(r *http.Request) bool {
 	return r.URL.Path == "/gossip" || r.URL.Path == "/hand-out"
 }
 
-// answer passes a request to the current node. Nobody waits for event streams, and the cluster closes /gossip itself. A restart
-// neither waits for /settings, /monitor and uploads, nor cuts them off.
+// answer passes a request to the current node. Nobody waits for event streams, and the cluster closes /gossip
+// itself. A restart neither waits for /settings, /monitor and uploads, nor cuts them off.
 func (p *Port) answer(w http.ResponseWriter, r *http.Request) {
 	path := r.URL.Path
 	isStream := path == "/events" || path == "/events/public" || path == "/monitor"
-	outlastsRestart := slices.Contains([]string{"/settings", "/gossip", "/monitor"}, path) || strings.HasPrefix(path, "/files")
+	isUpload := strings.HasPrefix(path, "/files")
+	outlastsRestart := isUpload || slices.Contains([]string{"/settings", "/gossip", "/monitor"}, path)
 	conn := r.Context().Value(connKey{}).(net.Conn)
 	p.mu.Lock()
 	t := p.turn

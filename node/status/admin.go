@@ -101,8 +101,8 @@ func disputeNote(status cluster.RemovalStatus) string {
 // adminNotes warns of members that may not follow this node when somebody is removed.
 func adminNotes(c *cluster.Cluster, admin cluster.Admin, isJoined bool) (notes []string) {
 	if admin.Conflicts != nil {
-		const text = "the administrator that %s would obey is not the one of this node's join link, so a removal may split " +
-			"the team. Ask the team's founder for the link"
+		const text = "the administrator that %s would obey is not the one of this node's join link, " +
+			"so a removal may split the team. Ask the team's founder for the link"
 		notes = append(notes, fmt.Sprintf(text, phrase.First(admin.Conflicts, 3)))
 	}
 	if admin.Former != "" {
@@ -124,8 +124,8 @@ func adminNotes(c *cluster.Cluster, admin cluster.Admin, isJoined bool) (notes [
 		if admin.ID != "" && !admin.IsPresent { // she may have replaced this node's link, too
 			link = "The link of " + admin.Name
 		}
-		note := phrase.First(dropouts, 3) + " dropped out, and got a newer join link, as by a removal that does not count. " +
-			link + " brings them back"
+		note := phrase.First(dropouts, 3) + " dropped out, and got a newer join link, " +
+			"as by a removal that does not count. " + link + " brings them back"
 		if admin.ID == c.Self().ID {
 			note += ". If this node was restored from a backup, join by their link instead"
 		}

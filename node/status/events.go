@@ -185,8 +185,9 @@ func (o *Observer) publishIncompatible(now api.Members) {
 	for _, m := range now.IncompatibleMembers() {
 		reasons[m.ID] = m.Reason
 		if o.reasons[m.ID] != m.Reason {
-			e := api.Event{Kind: api.EventIncompatible, Member: m.Name, MemberID: m.ID, Version: m.Program, Detail: m.Reason}
-			o.publishInOrder(e)
+			o.publishInOrder(api.Event{
+				Kind: api.EventIncompatible, Member: m.Name, MemberID: m.ID, Version: m.Program, Detail: m.Reason,
+			})
 		}
 	}
 	o.reasons = reasons
