@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"caucus/cluster"
@@ -63,19 +62,4 @@ func (k *Scorekeeper) scoreOf(id identity.ID, version string) *api.Mark {
 	entry := board.Entries[0]
 	isOutdated := r.Reason == "" && (r.IsOutdated || r.EditedRows > 0)
 	return &api.Mark{Figure: entry.Figure, Text: entry.Text, Reason: r.Reason, Test: test, IsOutdated: isOutdated}
-}
-
-// MaxSubmissions is how many of a member's models are remembered, by its own node and by the test's owner.
-const MaxSubmissions = 50
-
-// earlierAnswers returns the value for now.Earlier: the hashes of the member's last MaxSubmissions earlier sets of
-// predictions. The list restarts when the test changes. An old model then earns a new score, so going back to it counts
-// as a try.
-func earlierAnswers(old, now result) []uint64 {
-	if old.Tries == 0 || old.Asked != now.Asked {
-		return nil
-	}
-	all := slices.DeleteFunc(slices.Clone(old.Earlier), func(hash uint64) bool { return hash == old.Answers })
-	all = append(all, old.Answers)
-	return all[max(0, len(all)-MaxSubmissions):]
 }

@@ -1,31 +1,11 @@
 package split
 
 import (
-	"bytes"
-	"cmp"
-	"encoding/binary"
-	"encoding/gob"
-	"errors"
-	"fmt"
-	"io/fs"
-	"math"
-	"os"
-	"path/filepath"
 	"slices"
-	"strconv"
 	"time"
 
-	"caucus/cluster/state"
-)
-
-// StateFile is the file with the State, in a state directory.
-const StateFile = Dir + "/" + stateFile
-
-// Names of the files in Dir.
-const (
-	stateFile    = "contest.gob"
-	sentFile     = "sent"  // holds State.Sent, which changes while the node runs
-	stagedEnding = ".next" // suffix of a state file that is not committed yet; see Commit
+	"caucus/ml"
+	"caucus/ml/rowmatch"
 )
 
 // A State is what the owner of a hidden test saves about its competitions: the tests, and which rows members were given. Only
@@ -81,136 +61,54 @@ func (s State) wasSent(r row) bool { return r.Offer > 0 && r.Offer <= s.Sent }
 // isKeptBack reports whether members must not learn the row's label.
 func (s State) isKeptBack(r row) bool { return r.Side != handedOut && !s.wasSent(r) }
 
-// Load reads the State from a node's folder. It needs the content of the node's settings file to decide whether to finish
-// or undo an interrupted Commit.
-func Load(folder *state.Folder, settings []byte) (s State, err error) {
-	dir := folder.Path(Dir)
-	path := filepath.Join(dir, stateFile)
-	staged, _ := fs.Glob(os.DirFS(dir), "*"+stagedEnding) // fails only for a malformed pattern
-	for _, name := range staged {
-		if name == Digest(settings)+stagedEnding {
-			err = os.Remove(filepath.Join(dir, name))
+func (s *State) addDropped(columns []string) {
+	for _, name := range columns {
+		if name != "" && ml.FindName(s.Dropped, name) < 0 {
+			s.Dropped = append(s.Dropped, name)
+		}
+	}
+}
+
+// MarkTrainedOn records that this node's own model is trained on all rows of the table that has these columns.
+func (s *State) MarkTrainedOn(columns []string) {
+	for i, table := range s.Tables {
+		if rowmatch.SharesNames(columns, table.Names) {
+			s.Tables[i] = table.edited(func(r *row) { r.IsLearnt = r.IsLearnt || !r.IsAbsent })
+		}
+	}
+}
+
+// AddTable records a table of which members have received all rows but the hidden ones. cells has the hashes by column
+// and row.
+func (s *State) AddTable(names []string, cells [][]uint32, isHidden []bool) {
+	now := &record{Names: names, Cells: cells, Rows: make([]row, len(isHidden))}
+	m := s.takeTable(now)
+	m.FindRows("", nil)
+	r := m.merged()
+	r.endContest()
+	for i, id := range now.keys() {
+		r.Rows[i].ID = id
+		if isHidden[i] {
+			r.Rows[i].Side = hidden
+			r.Drawn = append(r.Drawn, id)
 		} else {
-			err = state.Rename(filepath.Join(dir, name), path)
-		}
-		if err != nil {
-			return s, state.CannotWrite(path, err)
+			r.Rows[i].Side = handedOut
+			r.Rows[i].Offer = 1
 		}
 	}
-	return Peek(folder)
+	s.Tables = append(s.Tables, r)
+	s.Offers = 1
+	s.Sent = 1
 }
 
-// Peek reads the last committed State from the folder of a node, which may be running.
-func Peek(folder state.Files) (s State, err error) {
-	file, err := folder.ReadFile(StateFile)
-	if errors.Is(err, fs.ErrNotExist) {
-		return State{}, nil
-	}
-	if err == nil {
-		s, err = decode(file)
-	}
-	if err != nil {
-		return State{}, Unreadable(folder.Path(StateFile), err)
-	}
-	if text, err := folder.ReadFile(filepath.Join(Dir, sentFile)); !errors.Is(err, fs.ErrNotExist) {
-		sent, err := strconv.ParseInt(string(text), 10, 32)
-		if err != nil { // the file is damaged, so assume that members have downloaded every version of the table
-			sent = math.MaxInt32
-		}
-		s.Sent = max(s.Sent, min(int32(sent), s.Offers))
-	}
-	return s, nil
-}
-
-// Unreadable returns the error for a damaged file that says which rows were handed out.
-func Unreadable(path string, err error) error {
-	return fmt.Errorf("cannot read which rows were handed out before: %w. If no member has kept them, delete %s", err, path)
-}
-
-// Commit saves the state and the node's settings atomically: after a crash both are old or both are new. It writes the
-// state to a temporary file named after the hash of the old settings, calls keepSettings to save the new ones, and renames
-// the file. After a crash, Load keeps the temporary file only if the settings no longer match its name.
-func (s State) Commit(folder *state.Folder, settings []byte, keepSettings func() error) error {
-	dir := folder.Path(Dir)
-	path, staged := filepath.Join(dir, stateFile), filepath.Join(dir, Digest(settings)+stagedEnding)
-	file := s.Encode()
-	if s.checksum == string(file[len(file)-digestLength:]) {
-		return keepSettings()
-	}
-	if err := writeIn(folder, filepath.Base(staged), file); err != nil {
-		return err
-	}
-	if err := keepSettings(); err != nil {
-		return errors.Join(err, os.Remove(staged))
-	}
-	return state.CannotWrite(path, state.Rename(staged, path))
-}
-
-// Encode returns the state as a gob, followed by the records' raw cell hashes and a checksum. The hashes stay outside the
-// gob, which would copy them several times.
-func (s State) Encode() []byte {
-	var cells [][]uint32
-	size := 0
-	s.replaceRecords(func(r *record) *record {
-		bare := *r
-		bare.Cells, cells, size = nil, append(cells, r.Cells...), size+4*len(r.Cells)*len(r.Rows)
-		return &bare
-	})
-	var value bytes.Buffer
-	_ = gob.NewEncoder(&value).Encode(s) // writing to a buffer cannot fail
-	file := slices.Grow(value.Bytes(), size+digestLength)
-	for _, column := range cells {
-		file, _ = binary.Append(file, binary.LittleEndian, column) // cannot fail for a []uint32
-	}
-	return append(file, Digest(file)...)
-}
-
-func decode(file []byte) (s State, err error) {
-	end := len(file) - digestLength
-	if end < 0 || string(file[end:]) != Digest(file[:end]) {
-		return s, errors.New("the file is damaged")
-	}
-	rest := bytes.NewReader(file[:end])
-	s.checksum = string(file[end:])
-	err = gob.NewDecoder(rest).Decode(&s)
-	s.replaceRecords(func(r *record) *record {
-		for range r.Names {
-			column := make([]uint32, len(r.Rows))
-			r.Cells, err = append(r.Cells, column), cmp.Or(err, binary.Read(rest, binary.LittleEndian, column))
-		}
-		return r
-	})
-	return s, err
-}
-
-// replaceRecords sets each record r in s.Tables and s.Tests to replace(r), in a fixed order. It does not affect copies of
-// s.
-func (s *State) replaceRecords(replace func(*record) *record) {
-	s.Tables, s.Tests = slices.Clone(s.Tables), slices.Clone(s.Tests)
-	for i, r := range s.Tables {
-		s.Tables[i] = replace(r)
-	}
-	for i, test := range s.Tests {
-		if test.Cells != nil {
-			s.Tests[i].Cells = replace(test.Cells)
+// takeTable finds the saved earlier version of a table, and removes it from s.Tables. It returns a matching of the two
+// versions, with no rows paired yet. An empty table stands in if there is no earlier version.
+func (s *State) takeTable(now *record) *matching {
+	for i, old := range slices.Backward(s.Tables) {
+		if m := newMatching(old, now); m.IsRelated() {
+			s.Tables = slices.Delete(s.Tables, i, i+1)
+			return m
 		}
 	}
-}
-
-// MarkSent records on disk that a member is about to download this version of the training table.
-func (t *HandOut) MarkSent(folder *state.Folder) error {
-	return writeIn(folder, sentFile, []byte(strconv.Itoa(int(t.number))))
-}
-
-// LastSent returns a value that changes when a version of the table is downloaded for the first time. If it changes after
-// Load, the loaded State is stale: it still treats rows as secret that members have received.
-func LastSent(folder *state.Folder) string {
-	text, _ := os.ReadFile(filepath.Join(folder.Path(Dir), sentFile)) // ignore the error: most nodes have sent no table
-	return string(text)
-}
-
-// writeIn writes a file into this package's subdirectory of the node's state directory.
-func writeIn(folder *state.Folder, name string, content []byte) error {
-	_ = os.MkdirAll(folder.Path(Dir), 0o700) // ignore the error: Write then fails with a better message
-	return folder.Write(filepath.Join(Dir, name), content)
+	return newMatching(&record{}, now)
 }
