@@ -17,21 +17,21 @@ var directWrites = map[string]*regexp.Regexp{
 
 // mayWrite lists the source files with such calls, and what they write.
 var mayWrite = map[string]string{
-	"internal/output/output.go":                  "all files that users name",
-	"node/addon/batch/journal.go":                "a journal beside the predictions, never over another file",
-	"internal/agent/token.go":                    "a new --token-file, never over another file",
-	"cluster/state/replace.go":                   "the atomic write itself",
-	"python/caucus/_pool.py":                     "a loaded model, in a new temporary folder",
-	"cluster/machine/machine.go":                 "state",
-	"internal/cli/probe.go":                      "state",
-	"internal/migrate/upload_encodings.go":       "state",
-	"internal/settings/record.go":                "state",
-	"internal/output/checksums.go":               "state",
-	"node/api/running.go":                        "state",
-	"node/addon/hiddentest/split/handout.go":     "state",
-	"node/addon/hiddentest/board/scorekeeper.go": "state",
-	"node/addon/hiddentest/split/store.go":       "state",
-	"node/addon/uploads/uploads.go":              "state",
+	"internal/output/output.go":              "all files that users name",
+	"node/addon/batch/journal.go":            "a journal beside the predictions, never over another file",
+	"internal/agent/token.go":                "a new --token-file, never over another file",
+	"cluster/state/replace.go":               "the atomic write itself",
+	"python/caucus/_pool.py":                 "a loaded model, in a new temporary folder",
+	"cluster/machine/machine.go":             "state",
+	"internal/cli/probe.go":                  "state",
+	"internal/migrate/upload_encodings.go":   "state",
+	"internal/settings/record.go":            "state",
+	"internal/output/checksums.go":           "state",
+	"node/api/running.go":                    "state",
+	"node/addon/hiddentest/split/handout.go": "state",
+	"node/addon/hiddentest/board/store.go":   "state",
+	"node/addon/hiddentest/split/store.go":   "state",
+	"node/addon/uploads/uploads.go":          "state",
 }
 
 func TestUserFilesAreWrittenOnlyByOutputPackage(t *testing.T) {

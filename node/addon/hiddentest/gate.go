@@ -2,7 +2,7 @@ package hiddentest
 
 import "sync"
 
-// A Gate keeps members from getting a node's training table, test rows or a copy of its model until its State is saved. The
+// A Gate keeps members from getting a node's training table, test rows or a copy of its model until its split.State is saved. The
 // model is included because it may have been trained on the hidden test's rows. A nil Gate is open.
 type Gate struct {
 	once    sync.Once
@@ -16,7 +16,10 @@ func NewGate() *Gate { return &Gate{decided: make(chan struct{})} }
 // Decide makes all calls of Wait return isOpen. Only the first call has an effect.
 func (g *Gate) Decide(isOpen bool) {
 	if g != nil {
-		g.once.Do(func() { g.isOpen = isOpen; close(g.decided) })
+		g.once.Do(func() {
+			g.isOpen = isOpen
+			close(g.decided)
+		})
 	}
 }
 

@@ -15,29 +15,22 @@ package hiddentest
 import (
 	"cmp"
 	"context"
-	"crypto/subtle"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
-	"net/http"
 	"os"
 	"path/filepath"
 	"sync"
 	"time"
 
-	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/node/addon/hiddentest/board"
 	"caucus/node/addon/hiddentest/split"
 	"caucus/node/api"
-	"caucus/node/privacy"
 	"caucus/node/server"
 	"caucus/node/team"
 )
-
-// topicTable requests the competition's training table from the test's owner. The reply is an encrypted HandOut.
-var topicTable = cluster.Topic{Name: "table", Request: cluster.SingleItem(api.SentNothing), Reply: cluster.SingleItem(api.SentTables)}
 
 // Config describes this node's role in a competition. The zero value is an ordinary member with its own table.
 type Config struct {
@@ -52,18 +45,14 @@ type Config struct {
 	MayHandOut func() bool // reports whether Offered and Test are meant for the node's current team; nil means yes
 }
 
-// A Contest runs this node's part in a Kaggle-style competition, as the hidden test's owner (the organiser) or as a participant.
+// A Contest runs this node's part in a competition, as the hidden test's owner (the organiser) or as a participant. It
+// follows who the organiser is, and keeps that member's latest table for the node's next start.
 type Contest struct {
 	Config
 	Board *board.Board
 
 	team *team.Team
-	dir  string
-	sent *privacy.Counter
-
-	sealing sync.Mutex
-	sealed  []byte         // cache of Offered in encrypted form
-	token   identity.Token // the team's secret when c.sealed was encrypted; a new one invalidates that cache
+	dir  string // the path of split.Dir
 
 	mu             sync.Mutex
 	next           split.Offer // describes the table that this node will train on at its next start
@@ -74,31 +63,46 @@ type Contest struct {
 // Start registers the handlers for the competition's training table and leaderboard. Call it before the cluster starts.
 func Start(s *server.Server, config Config) (*Contest, error) {
 	t := s.Team
-	c := &Contest{Config: config, team: t, dir: t.Folder.Path(split.Dir), sent: s.Sent}
-	halfWritten, _ := fs.Glob(os.DirFS(c.dir), "*.tmp") // left by a crash; they may hold columns that the user has since made private
-	for _, name := range halfWritten {
-		_ = os.Remove(filepath.Join(c.dir, name))
-	}
-	var err error
-	switch {
-	case c.Offered != nil: // an organiser takes no table
-	case c.Taken != nil:
-		c.next, err = c.Taken.Offer, c.Taken.SaveAsTaken(c.dir)
-	case c.Takes:
-		split.ForgetTaken(c.dir) // a table of an earlier team
-	}
-	if err != nil {
+	c := &Contest{Config: config, team: t, dir: t.Folder.Path(split.Dir)}
+	if err := c.prepareDir(); err != nil {
 		return nil, err
 	}
 	c.Board = board.Start(s, c.boardConfig())
 	c.followSupplierName(s)
-	s.Route("GET /hand-out", server.AlwaysOpen, server.Wrap(c)) // the handler checks the team's token
-	t.Cluster.HandleFetch(topicTable, func(_ identity.ID, _ []byte, w io.Writer) error { return c.send(w) })
-	t.Watch(func(_ context.Context, v *team.View) { c.organiserOf(v) })
+
+	out := &sender{
+		team:       t,
+		sent:       s.Sent,
+		organiser:  c.organiserOf,
+		table:      c.Offered,
+		gate:       c.Gate,
+		mayHandOut: c.MayHandOut,
+	}
+	s.Route("GET /hand-out", server.AlwaysOpen, server.Wrap(out)) // the handler checks the team's token
+	t.Cluster.HandleFetch(topicTable, func(_ identity.ID, _ []byte, w io.Writer) error { return out.send(w) })
+
+	t.Watch(func(_ context.Context, v *team.View) { c.organiserOf(v) }) // it remembers the first organiser
 	if c.Takes {
 		t.FetchMissing(5*time.Second, c.hasNewTable, c.fetch)
 	}
 	return c, nil
+}
+
+// prepareDir removes what a crash has left, and records which table this node has taken.
+func (c *Contest) prepareDir() error {
+	halfWritten, _ := fs.Glob(os.DirFS(c.dir), "*.tmp") // they may hold columns that the user has since made private
+	for _, name := range halfWritten {
+		_ = os.Remove(filepath.Join(c.dir, name))
+	}
+	switch {
+	case c.Offered != nil: // an organiser takes no table
+	case c.Taken != nil:
+		c.next = c.Taken.Offer
+		return c.Taken.SaveAsTaken(c.dir)
+	case c.Takes:
+		split.ForgetTaken(c.dir) // a table of an earlier team
+	}
+	return nil
 }
 
 func (c *Contest) boardConfig() board.Config {
@@ -147,15 +151,13 @@ func (c *Contest) StartMeasuring() {
 // still joining the team whose table it is trained on.
 func (c *Contest) isTestActive() bool {
 	if members := c.team.Cluster; c.Taken != nil && members.Joining().IsPending {
-		if !members.IsKnownMember(c.Taken.Keeper) || !sharesToken(members, c.Taken.Keeper) {
+		sharesToken := members.IsTeammate(c.Taken.Keeper, members.TeamTag()) // false until this node has taken its token
+		if !members.IsKnownMember(c.Taken.Keeper) || !sharesToken {
 			return false
 		}
 	}
 	return c.MayHandOut == nil || c.MayHandOut()
 }
-
-// sharesToken is false for an inviter whose token this node has not taken yet.
-func sharesToken(c *cluster.Cluster, id identity.ID) bool { return c.IsTeammate(id, c.TeamTag()) }
 
 // organiserOf returns the member that runs the team's competition, or nil. If several own a hidden test, it prefers the one that
 // supplied this node's training table, then one that hands out a table, then the first one seen.
@@ -165,21 +167,25 @@ func sharesToken(c *cluster.Cluster, id identity.ID) bool { return c.IsTeammate(
 func (c *Contest) organiserOf(v *team.View) (found *team.Member) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	last := c.next.Keeper
+	supplier := c.next.Keeper
 	for _, m := range v.Members {
 		switch {
 		case m.Profile == nil || !m.KeepsTest || !m.Online:
-		case m.ID == last:
+		case m.ID == supplier:
 			return m
-		case found == nil || found.HandsOut == "" && (m.HandsOut != "" || m.ID == c.firstOrganiser):
+		case found == nil:
+			found = m
+		case found.HandsOut == "" && (m.HandsOut != "" || m.ID == c.firstOrganiser):
 			found = m
 		}
 	}
-	if m := v.Member(last); c.team.Cluster.IsKnownMember(last) && (m == nil || !m.Online || m.CardPending) {
-		return nil
-	}
-	if found != nil && found.HandsOut != "" && c.team.Cluster.IsKnownMember(last) {
-		return nil
+	if c.team.Cluster.IsKnownMember(supplier) {
+		m := v.Member(supplier)
+		isAway := m == nil || !m.Online || m.CardPending
+		hasRival := found != nil && found.HandsOut != ""
+		if isAway || hasRival {
+			return nil
+		}
 	}
 	if found != nil && !c.team.Cluster.IsKnownMember(c.firstOrganiser) {
 		c.firstOrganiser = found.ID
@@ -187,94 +193,15 @@ func (c *Contest) organiserOf(v *team.View) (found *team.Member) {
 	return found
 }
 
-// send writes the encrypted table to w, after recording on disk that it has been handed out.
-func (c *Contest) send(w io.Writer) error {
-	if c.Offered == nil || !c.Gate.Wait(c.team.Context().Done()) {
-		return errors.New("this node hands out no table")
-	}
-	sealed, err := c.seal()
-	if err == nil {
-		_, err = w.Write(sealed)
-	}
-	return err
-}
-
-func (c *Contest) seal() ([]byte, error) {
-	c.sealing.Lock()
-	defer c.sealing.Unlock()
-	token, _ := c.team.Folder.Token() // before the check, or it could be the next team's
-	if c.MayHandOut != nil && !c.MayHandOut() {
-		return nil, errors.New("this node's table is meant for another team")
-	}
-	if c.sealed == nil {
-		if err := c.Offered.MarkSent(c.team.Folder); err != nil {
-			c.team.Log.Warn("the table is not handed out", "error", err)
-			return nil, err
-		}
-		// Send nothing once this node is stopping. A restart may have checked LastSent before the note above was written, and
-		// the new node would then treat the sent rows as still secret.
-		if err := c.team.Context().Err(); err != nil {
-			return nil, err
-		}
-	}
-	if c.sealed == nil || token != c.token {
-		table := *c.Offered
-		table.Keeper, table.KeeperName = c.team.Folder.Key().ID(), c.team.Folder.Name()
-		c.sealed, c.token = seal(&table, token), token
-	}
-	return c.sealed, nil
-}
-
-// ServeHTTP serves the competition's training table to a client that proves it knows the team's secret token. With ?rows=false,
-// it serves only the table's description.
-func (c *Contest) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if c.team.Cluster.AvoidsOldTeam() {
-		http.Error(w, "This node is joining another team.", http.StatusServiceUnavailable)
-		return
-	}
-	token, _ := c.team.Folder.Token()
-	if subtle.ConstantTimeCompare([]byte(r.Header.Get(proofHeader)), []byte(proofOf(token))) != 1 {
-		http.Error(w, "This is for members: caucus table LINK", http.StatusForbidden)
-		return
-	}
-	w.Header().Set("Cache-Control", "no-store")
-	v := c.team.CurrentView()
-	m, offer := c.organiserOf(v), split.Offer{}
-	if m == nil {
-		m = v.Self
-	}
-	if m.HasTarget() {
-		offer = split.NewOffer(m.Target, m.Number != nil)
-	}
-	if m.HandsOut != "" {
-		offer.Keeper, offer.KeeperName, offer.Digest = m.ID, m.Name, m.HandsOut
-		offer.IsRelayed = m != v.Self
-	}
-	var err error
-	switch {
-	case offer.Digest == "" || r.URL.Query().Get("rows") == "false":
-		_, err = w.Write(seal(&split.HandOut{Offer: offer}, token))
-	case m == v.Self:
-		if err = c.send(w); err == nil {
-			c.sent.Add(privacy.LinkHolders, api.SentTables, 1)
-		}
-	default:
-		var sealed io.ReadCloser
-		if sealed, err = c.team.Cluster.Fetch(r.Context(), m.ID, topicTable, nil); err == nil {
-			defer sealed.Close()
-			_, err = io.Copy(w, sealed)
-		}
-	}
-	if err != nil { // if part of the body was sent already, the error text makes the client's decryption fail
-		http.Error(w, "The table cannot be sent now.", http.StatusServiceUnavailable)
-	}
-}
-
+// hasNewTable reports whether m is the organiser, and hands out a table that this node has not saved yet.
 func (c *Contest) hasNewTable(m *team.Member) bool {
 	organiser := c.organiserOf(c.team.CurrentView())
+	if organiser == nil || organiser.ID != m.ID || organiser.CardPending {
+		return false
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return organiser != nil && organiser.ID == m.ID && !organiser.CardPending && organiser.HandsOut != "" && organiser.HandsOut != c.next.Digest
+	return organiser.HandsOut != "" && organiser.HandsOut != c.next.Digest
 }
 
 // fetch downloads the table that m hands out, and saves it for this node's next start.
@@ -289,7 +216,8 @@ func (c *Contest) fetch(ctx context.Context, m *team.Member) error {
 	if err != nil {
 		return err
 	}
-	if t.Keeper = m.ID; m.Profile == nil || t.Digest != m.HandsOut || len(t.CSV) == 0 {
+	t.Keeper = m.ID
+	if m.Profile == nil || t.Digest != m.HandsOut || len(t.CSV) == 0 {
 		return errors.New("the table does not match the sender's model card")
 	}
 	if err := t.SaveAsTaken(c.dir); err != nil {
@@ -298,7 +226,8 @@ func (c *Contest) fetch(ctx context.Context, m *team.Member) error {
 	edits := t.EditsSince(c.Taken)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.next, c.nextEdits = t.Offer, edits
+	c.next = t.Offer
+	c.nextEdits = edits
 	return nil
 }
 
@@ -326,8 +255,9 @@ func (c *Contest) NewTableNotice() string {
 	const next = "Your node trains on it at its next start."
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	isTrainedOnNext := c.Taken != nil && c.Taken.Digest == c.next.Digest
 	switch {
-	case !c.Takes || c.next.Digest == "" || c.Taken != nil && c.Taken.Digest == c.next.Digest:
+	case !c.Takes || c.next.Digest == "" || isTrainedOnNext:
 		return ""
 	case c.Taken == nil:
 		return fmt.Sprintf("%s hands out a table. %s", c.organiserName(c.next), next)

@@ -28,23 +28,26 @@ func seal(t *split.HandOut, token identity.Token) []byte {
 // unseal decodes the output of seal. Truncated or damaged input is an error.
 func unseal(from io.Reader, token identity.Token) (*split.HandOut, error) {
 	const limit = split.MaxBytes + split.MaxBytes/2 // leave room for CSV quoting
-	sealed, err := io.ReadAll(io.LimitReader(from, limit))
-	packed, damaged := token.Open(sealed)
-	if err != nil || damaged != nil {
+	sealed, readErr := io.ReadAll(io.LimitReader(from, limit))
+	packed, err := token.Open(sealed)
+	if readErr != nil || err != nil {
 		return nil, errors.New("the download of the table was interrupted")
 	}
 	z, err := gzip.NewReader(bytes.NewReader(packed))
 	if err != nil {
 		return nil, err
 	}
-	t, text := &split.HandOut{}, bufio.NewReader(io.LimitReader(z, limit+1))
+	text := bufio.NewReader(io.LimitReader(z, limit+1))
 	line, _ := text.ReadSlice('\n') // ignore the error: a line that is too long fails to parse below
-	err = json.Unmarshal(line, &t.Offer)
-	if t.CSV, damaged = io.ReadAll(text); len(line)+len(t.CSV) > limit {
+	t := &split.HandOut{}
+	parseErr := json.Unmarshal(line, &t.Offer) // before the next read, which overwrites line
+	t.CSV, readErr = io.ReadAll(text)
+	if len(line)+len(t.CSV) > limit {
 		return nil, fmt.Errorf("the table is larger than %d MB", split.MaxBytes>>20)
 	}
-	if t.KeeperName = reach.Printable(t.KeeperName, 64); len(t.CSV) > 0 {
+	t.KeeperName = reach.Printable(t.KeeperName, 64)
+	if len(t.CSV) > 0 {
 		t.Digest = t.Hash() // the digest becomes a file name, so never trust the sender's value
 	}
-	return t, cmp.Or(err, damaged)
+	return t, cmp.Or(parseErr, readErr)
 }

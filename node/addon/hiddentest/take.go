@@ -26,7 +26,9 @@ func proofOf(token identity.Token) string { return token.Digest([]byte("hand-out
 // newClient returns an HTTP client that gives up quickly on an unreachable address, but waits long for a busy node.
 func newClient(m *machine.Machine, link identity.Link) *http.Client {
 	transport := m.Transport(&net.Dialer{Timeout: 5 * time.Second})
-	transport.TLSHandshakeTimeout, transport.ResponseHeaderTimeout, transport.DisableKeepAlives = session.HandshakeTimeout, session.HandshakeTimeout, true
+	transport.TLSHandshakeTimeout = session.HandshakeTimeout
+	transport.ResponseHeaderTimeout = session.HandshakeTimeout
+	transport.DisableKeepAlives = true
 	if link.Discovered {
 		transport.Proxy = nil
 	}

@@ -9,7 +9,6 @@ package board
 
 import (
 	"context"
-	"sync/atomic"
 
 	"github.com/gin-gonic/gin"
 
@@ -35,9 +34,9 @@ type Config struct {
 type Board struct {
 	Scorekeeper *Scorekeeper // nil unless this node owns a test
 
-	config    Config
-	team      *team.Team
-	lastBoard atomic.Pointer[shownBoard]
+	config Config
+	team   *team.Team
+	last   *lastBoard
 }
 
 // Start registers the leaderboard's routes and topics. Call it before the cluster starts. With --here, test rows go only to
@@ -46,14 +45,13 @@ func Start(s *server.Server, c Config) *Board {
 	t := s.Team
 	b := &Board{config: c, team: t}
 	if c.Test != nil {
-		k := newScorekeeper(t, c.Test, s.Here)
-		k.isActive = c.IsActive
+		k := newScorekeeper(t, c, s.Here)
 		t.Cluster.Handle(topicScore, k.handleScore)
 		s.OnRemove = append(s.OnRemove, k.forget)
 		s.WeightsReady = append(s.WeightsReady, k.hasAskedAll)
 		b.Scorekeeper = k
 	}
-	b.loadBoard()
+	b.last = loadLastBoard(t)
 	routes{s, b}.add()
 	t.Cluster.Handle(topicBoard, b.handleBoard)
 	t.Cluster.Handle(topicNextBoard, b.handleNextBoard)

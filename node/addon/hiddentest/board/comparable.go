@@ -120,7 +120,8 @@ func (t grader) locateColumns(names []string) (possible [][]int) {
 		}
 	}
 	for first := range max(1, len(added)) {
-		renamed, rest := slices.Clone(indexes), added[first:]
+		renamed := slices.Clone(indexes)
+		rest := added[first:]
 		for j := range renamed {
 			if renamed[j] < 0 && len(rest) > 0 {
 				renamed[j], rest = rest[0], rest[1:]
@@ -138,7 +139,9 @@ func (t grader) hashColumns(indexes []int) map[uint64]uint64 {
 	}
 	hashes := map[uint64]uint64{}
 	for i, id := range distinct(t.IDs) {
-		if hashes[id] = t.Hashes[i]; !t.HasImages {
+		if t.HasImages {
+			hashes[id] = t.Hashes[i]
+		} else {
 			hashes[id] = rowmatch.PrintedHash(ml.Row(table.Pick(t.Inputs.Values[i], indexes)))
 		}
 	}

@@ -38,7 +38,8 @@ func (t grader) submissionOf(m *team.Member, predictions []ml.Prediction, ballot
 // ensembleScore returns the out-of-fold score of the ensemble of the prediction sets, and the members whose votes are in it.
 // self is the test's owner, who need not have a prediction set.
 func (t grader) ensembleScore(self *team.Member, predictionSets map[identity.ID]predictionSet) (figure float64, members []identity.ID) {
-	v, ids := t.viewOf(self, predictionSets), distinct(t.IDs)
+	v := t.viewOf(self, predictionSets)
+	ids := distinct(t.IDs)
 	rows := t.rowsFor(v)
 	for j, m := range v.Voters {
 		saved := predictionSets[m.ID].Submission.Predictions
@@ -75,7 +76,9 @@ func (t grader) viewOf(self *team.Member, predictionSets map[identity.ID]predict
 		card.Target = t.Target // the column may have been renamed
 		// A member publishes these fields some time after its model, so a saved card may or may not have them. Reset them, so
 		// that the score does not depend on when the member was asked.
-		card.Folds, card.Credit, card.LeakCheck = team.FoldsReady, nil, team.LeakCheck{}
+		card.Folds = team.FoldsReady
+		card.Credit = nil
+		card.LeakCheck = team.LeakCheck{}
 		card.Calibration = team.Calibration{}
 		profile := team.NewProfile(card, 0, self.Model)
 		if t.hasStaleDigests(self.Profile, profile) {
@@ -102,17 +105,18 @@ func (t grader) hasStaleDigests(owner, saved *team.Profile) bool {
 
 // rowsFor returns the test's rows with their true labels, and without votes.
 func (t grader) rowsFor(v *team.View) []validation.Row {
-	rows, votes := make([]validation.Row, t.Len()), collect.NoVotes(v, t.Len())
+	rows := make([]validation.Row, t.Len())
+	votes := collect.NoVotes(v, t.Len())
 	for i, location := range v.Similarity().Locate(t.Inputs, nil) {
 		rows[i] = validation.NewRow(v, t.Answers[i], votes[i], location)
 	}
-	t.SetFolds(rows)
+	t.setFolds(rows)
 	return rows
 }
 
-// SetFolds sets each row's Index, which selects its cross-validation fold. Duplicates of a row, and the rows of one person,
+// setFolds sets each row's Index, which selects its cross-validation fold. Duplicates of a row, and the rows of one person,
 // get the same Index, and so share a fold.
-func (t grader) SetFolds(rows []validation.Row) {
+func (t grader) setFolds(rows []validation.Row) {
 	indexes := map[uint64]int{}
 	for i := range rows {
 		group := t.IDs[i]

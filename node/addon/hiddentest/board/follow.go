@@ -11,6 +11,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/internal/clock"
 	"caucus/node/addon/hiddentest/split"
 	"caucus/node/api"
 	"caucus/node/team"
@@ -41,8 +42,10 @@ type boardReply struct {
 
 func (b *Board) askBoard(ctx context.Context, to Audience) (reply boardReply) {
 	v := b.team.CurrentView()
-	switch reply.owner = b.boardOwner(v); {
-	case reply.owner == v.Self.ID, reply.owner == "" && to == Owner && b.Scorekeeper != nil:
+	reply.owner = b.boardOwner(v)
+	fallsBackToOwn := reply.owner == "" && to == Owner && b.Scorekeeper != nil
+	switch {
+	case reply.owner == v.Self.ID || fallsBackToOwn:
 		reply.board = b.markOwn(b.Scorekeeper.board(to), to)
 	case reply.owner != "":
 		ctx, cancel := b.team.Cluster.WithTimeout(ctx, reply.owner, 10*time.Second)
@@ -58,7 +61,8 @@ func (b *Board) askBoard(ctx context.Context, to Audience) (reply boardReply) {
 // test shows its own leaderboard, unless it is a student: its model was trained on a table that a teammate hands out.
 func (b *Board) boardOwner(v *team.View) identity.ID {
 	m := b.config.Organiser(v)
-	isStudent := b.config.HasTaken || m != nil && m.HandsOut != "" && m.Match >= team.SameOrder
+	hasOrganisersTable := m != nil && m.HandsOut != "" && m.Match >= team.SameOrder
+	isStudent := b.config.HasTaken || hasOrganisersTable
 	switch {
 	case b.Scorekeeper != nil && (b.config.HandsOut || !isStudent):
 		return v.Self.ID
@@ -75,9 +79,13 @@ func parseBoard(text []byte) (board *api.Board) {
 	return board
 }
 
+// markOwn flags this node's entry, except for guests, and returns board, which may be nil.
 func (b *Board) markOwn(board *api.Board, to Audience) *api.Board {
+	if board == nil {
+		return nil
+	}
 	self := string(b.team.CurrentView().Self.ID)
-	for i := 0; board != nil && i < len(board.Entries); i++ {
+	for i := range board.Entries {
 		board.Entries[i].Own = board.Entries[i].Node == self && to != Guests
 	}
 	return board
@@ -95,7 +103,7 @@ func (b *Board) follow(ctx context.Context, to Audience, show func(boardReply)) 
 		}
 		if reply := b.askBoard(ctx, to); ctx.Err() == nil {
 			show(reply)
-			sleep(ctx, checkInterval)
+			clock.Sleep(ctx, checkInterval)
 		}
 	}
 }
@@ -128,7 +136,7 @@ func (b *Board) followMember(ctx context.Context, owner identity.ID, to Audience
 func (b *Board) handleNextBoard(ctx context.Context, from identity.ID, question []byte) ([]byte, error) {
 	to, known, _ := strings.Cut(string(question), " ")
 	var dictionary []byte // stays empty if the caller has missed a change
-	for ; ctx.Err() == nil; sleep(ctx, checkInterval) {
+	for ; ctx.Err() == nil; clock.Sleep(ctx, checkInterval) {
 		text, err := b.handleBoard(ctx, from, []byte(to))
 		if err != nil {
 			return nil, err
@@ -147,11 +155,4 @@ func compress(text, dictionary []byte) []byte {
 	_, _ = z.Write(text)                                                       // writing to a buffer cannot fail
 	_ = z.Close()
 	return packed.Bytes()
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
 }

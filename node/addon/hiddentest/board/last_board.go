@@ -2,16 +2,18 @@ package board
 
 import (
 	"context"
-	"encoding/json"
+	"sync/atomic"
 	"time"
 
+	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/node/api"
 	"caucus/node/team"
 )
 
 // lastBoardFile, in the state directory, has the teammate's leaderboard that the web UI has shown last.
-const lastBoardFile = "last-board.json"
+const lastBoardFile state.File[shownBoard] = "last-board.json"
 
 // A shownBoard is a leaderboard for the web UI.
 type shownBoard struct {
@@ -44,19 +46,20 @@ func (b *Board) followForGuest(ctx context.Context, show func(*shownBoard)) {
 // followForOwner is like followForGuest, but its last leaderboard outlasts the stream and the node.
 func (b *Board) followForOwner(ctx context.Context, show func(*shownBoard)) {
 	var current *shownBoard // a teammate's
-	defer func() { b.keepBoard(current) }()
+	defer func() { b.last.keep(current) }()
 	b.follow(ctx, Members, func(reply boardReply) {
-		if b.standsIn(b.lastBoard.Load(), reply) {
-			b.keepBoard(current)
+		if b.standsIn(b.last.get(), reply) {
+			b.last.keep(current)
 			current = nil
-			show(b.lastBoard.Load())
+			show(b.last.get())
 			return
 		}
-		if current = reply.shown(); current == nil || reply.owner == b.team.CurrentView().Self.ID {
+		current = reply.shown()
+		if current == nil || reply.owner == b.team.CurrentView().Self.ID {
 			current = nil
-			b.forgetBoard()
+			b.last.forget()
 		}
-		b.keepBoard(current)
+		b.last.keep(current)
 		show(reply.shown())
 	})
 }
@@ -64,49 +67,57 @@ func (b *Board) followForOwner(ctx context.Context, show func(*shownBoard)) {
 // standsIn reports whether last takes the place of a reply. The leaderboard of a class does not give way to another member's.
 func (b *Board) standsIn(last *shownBoard, reply boardReply) bool {
 	switch {
-	case last == nil || !b.isTeammate(last.KeeperID):
+	case last == nil || !isTeammate(b.team.Cluster, last.KeeperID):
 		return false
 	case reply.owner == last.KeeperID:
 		return reply.hasFailed
 	}
 	m := b.team.CurrentView().Member(last.KeeperID)
 	isAway := m == nil || !m.Online || m.CardPending
-	return isAway && (reply.board == nil || last.IsMain && !b.config.HandsOut)
+	isOfClass := last.IsMain && !b.config.HandsOut
+	return isAway && (reply.board == nil || isOfClass)
 }
 
 // isTeammate is false for a member that has left, and for all once this node is removed.
-func (b *Board) isTeammate(id identity.ID) bool {
-	return b.team.Cluster.IsKnownMember(id) && b.team.Cluster.RemovedBy() == ""
+func isTeammate(members *cluster.Cluster, id identity.ID) bool {
+	return members.IsKnownMember(id) && members.RemovedBy() == ""
 }
 
-// keepBoard saves a teammate's leaderboard, if there is one, as current until now.
-func (b *Board) keepBoard(board *shownBoard) {
-	if board == nil || !b.isTeammate(board.KeeperID) {
+// A lastBoard remembers a teammate's leaderboard, in memory and in lastBoardFile, for as long as its owner is in the team.
+type lastBoard struct {
+	team  *team.Team
+	board atomic.Pointer[shownBoard]
+}
+
+func loadLastBoard(t *team.Team) *lastBoard {
+	l := &lastBoard{team: t}
+	if saved := lastBoardFile.LoadOrZero(t.Folder); saved.Board != nil {
+		l.board.Store(&saved)
+	}
+	t.Watch(func(context.Context, *team.View) {
+		if board := l.get(); board != nil && !isTeammate(t.Cluster, board.KeeperID) {
+			l.forget()
+		}
+	})
+	return l
+}
+
+// get returns the leaderboard, or nil.
+func (l *lastBoard) get() *shownBoard { return l.board.Load() }
+
+// keep saves a teammate's leaderboard, if there is one, as current until now.
+func (l *lastBoard) keep(board *shownBoard) {
+	if board == nil || !isTeammate(l.team.Cluster, board.KeeperID) {
 		return
 	}
 	last := *board
 	last.LastSeen = time.Now()
-	b.lastBoard.Store(&last)
-	text, _ := json.Marshal(last)                // cannot fail: it came as JSON
-	_ = b.team.Folder.Write(lastBoardFile, text) // it is only a copy
+	l.board.Store(&last)
+	_ = lastBoardFile.Save(l.team.Folder, last) // ignore the error: it is only a copy
 }
 
-func (b *Board) forgetBoard() {
-	if b.lastBoard.Swap(nil) != nil {
-		_ = b.team.Folder.Remove(lastBoardFile) // if that fails, the next start tries again
+func (l *lastBoard) forget() {
+	if l.board.Swap(nil) != nil {
+		_ = l.team.Folder.Remove(string(lastBoardFile)) // if that fails, the next start tries again
 	}
-}
-
-// loadBoard reads the last leaderboard, and keeps it while its owner is a teammate.
-func (b *Board) loadBoard() {
-	var last shownBoard
-	text, _ := b.team.Folder.ReadFile(lastBoardFile) // most nodes have none
-	if json.Unmarshal(text, &last) == nil && last.Board != nil {
-		b.lastBoard.Store(&last)
-	}
-	b.team.Watch(func(context.Context, *team.View) {
-		if last := b.lastBoard.Load(); last != nil && !b.isTeammate(last.KeeperID) {
-			b.forgetBoard()
-		}
-	})
 }

@@ -27,6 +27,26 @@ const (
 	archive Audience = "archive" // like Owner, but the leaderboard includes removed members
 )
 
+func (a Audience) isOwner() bool { return a == Owner || a == archive }
+
+// maySee reports whether the audience may see r, the result of m, while this node is in the team current. m may be nil.
+func (a Audience) maySee(r result, m *team.Member, current teamID) bool {
+	switch {
+	case a == archive:
+		return true
+	case r.IsRemoved:
+		return false
+	case a == Owner:
+		return true
+	case !r.isOfTeam(current):
+		return false
+	case a == Guests:
+		isMembersOnly := m != nil && m.Profile != nil && m.MembersOnly
+		return !isMembersOnly && !r.MembersOnly
+	}
+	return true
+}
+
 func (b *Board) handleBoard(_ context.Context, _ identity.ID, to []byte) ([]byte, error) {
 	switch {
 	case b.Scorekeeper == nil:
@@ -41,7 +61,9 @@ func (b *Board) handleBoard(_ context.Context, _ identity.ID, to []byte) ([]byte
 // keeps it.
 func (k *Scorekeeper) forget(idOrName string) bool {
 	entries := k.board(Owner).Entries
-	i := slices.IndexFunc(entries, func(e api.Entry) bool { return e.Node == idOrName || e.Name == idOrName && e.Away })
+	i := slices.IndexFunc(entries, func(e api.Entry) bool {
+		return e.Node == idOrName || (e.Away && e.Name == idOrName)
+	})
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.followToken(true)
@@ -52,27 +74,33 @@ func (k *Scorekeeper) forget(idOrName string) bool {
 	r := k.results[id]
 	r.IsRemoved = true
 	k.results[id] = r
-	_ = k.team.Folder.Remove(votesFile(id)) // ignore the error: votes are saved only for members that share their model
+	k.store.removeVotes(id)
 	k.save()
 	return true
 }
 
+// board returns the leaderboard as an audience may see it, or nil if it may see none.
 func (k *Scorekeeper) board(to Audience) *api.Board {
 	v := k.team.CurrentView()
 	if to == Guests && (v.Self.MembersOnly || k.localOnly) {
 		return nil
 	}
-	board := &api.Board{Keeper: nameOf(v.Self), Target: v.Self.Target, Rows: k.test.Len(), IsNumber: v.Self.Number != nil, Entries: []api.Entry{}}
-	isOwner := to == Owner || to == archive
-	board.IsMain, board.Note = isOwner || v.Self.HandsOut != "", k.test.Note()
+	isOwner := to.isOwner()
+	board := &api.Board{
+		Keeper:   nameOf(v.Self),
+		Target:   v.Self.Target,
+		Rows:     k.test.Len(),
+		IsNumber: v.Self.Number != nil,
+		IsMain:   isOwner || v.Self.HandsOut != "",
+		Note:     k.test.Note(),
+		Entries:  []api.Entry{},
+	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.followToken(false)
 	for id, r := range k.results {
 		m := v.Member(id)
-		membersOnly := r.MembersOnly || m != nil && m.Profile != nil && m.MembersOnly
-		isEarlier := r.IsEarlier || r.Team != k.teams[0]
-		if to == Guests && membersOnly || !isOwner && isEarlier || to != archive && r.IsRemoved {
+		if !to.maySee(r, m, k.teams.current) {
 			continue
 		}
 		if id == v.Self.ID { // use this node's current name: after a rename, r has the old one until the next measurement
@@ -98,10 +126,12 @@ func (r result) entry(id identity.ID, isNumber, isOwner bool) api.Entry {
 	e := api.Entry{Node: string(id), Name: r.Name, Model: r.Model, Tries: r.Tries, Reason: r.whyUnranked()}
 	switch {
 	case e.Reason == "":
-		e.Figure, e.Note = r.Figure, r.note()
+		e.Figure = r.Figure
+		e.Note = r.note()
 	case isOwner && r.Reason == "":
 		_, score := formatScore(r.Figure, &api.Board{IsNumber: isNumber}, true)
-		e.Figure, e.Reason = r.Figure, strings.TrimSuffix(e.Reason+"; its score was "+score+"; "+r.note(), "; ")
+		e.Figure = r.Figure
+		e.Reason = strings.TrimSuffix(e.Reason+"; its score was "+score+"; "+r.note(), "; ")
 	}
 	return e
 }

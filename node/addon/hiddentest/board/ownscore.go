@@ -20,12 +20,13 @@ import (
 var topicScore = cluster.Topic{Name: "mark", Request: cluster.SingleItem(api.SentNothing), Reply: cluster.SingleItem(api.SentBoards)}
 
 // AskScore returns the result of this node's model on the organiser's test. It waits until the model is measured.
-func AskScore(ctx context.Context, t *team.Team, organiser identity.ID) (score *api.Mark, err error) {
+func AskScore(ctx context.Context, t *team.Team, organiser identity.ID) (*api.Mark, error) {
 	const maxBytes = 4000
 	answer, err := t.Cluster.Ask(ctx, organiser, topicScore, fmt.Append(nil, t.CurrentView().Self.Version))
 	if err != nil {
 		return nil, err
 	}
+	var score *api.Mark
 	if len(answer) > maxBytes || json.Unmarshal(answer, &score) != nil || score == nil {
 		return nil, errors.New("the reply is not a score")
 	}

@@ -13,7 +13,7 @@ import (
 	"caucus/node/api"
 )
 
-// referenceName matches the names that a reader could take for Leaderboard.Together or Leaderboard.Always. Scripts join
+// referenceName matches the names that a reader could take for Board.Together or Board.Always. Scripts join
 // on the names in the CSV file, so "ensemble" and "baseline" stay as they are: their rank tells them from those rows.
 var referenceName = regexp.MustCompile(`(?i)\b(together|always)\b`)
 
@@ -27,21 +27,30 @@ func rank(board *api.Board, organiser string, isExact bool) {
 		}
 		return -e.Figure
 	}
-	entries, names := board.Entries, map[string]int{}
+	entries := board.Entries
 	slices.SortFunc(entries, func(a, b api.Entry) int {
-		return cmp.Or(cmp.Compare(a.Reason, b.Reason), cmp.Compare(loss(a), loss(b)), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Node, b.Node))
+		return cmp.Or(
+			cmp.Compare(a.Reason, b.Reason),
+			cmp.Compare(loss(a), loss(b)),
+			cmp.Compare(a.Name, b.Name),
+			cmp.Compare(a.Node, b.Node),
+		)
 	})
+	names := map[string]int{}
 	for i, e := range entries {
-		if names[e.Name]++; e.Reason != "" {
-			continue
-		}
-		if entries[i].Rank = i + 1; i > 0 && e.Figure == entries[i-1].Figure {
+		names[e.Name]++
+		switch {
+		case e.Reason != "":
+		case i > 0 && e.Figure == entries[i-1].Figure:
 			entries[i].Rank = entries[i-1].Rank
+		default:
+			entries[i].Rank = i + 1
 		}
 	}
 	for i := range entries {
 		e := &entries[i]
-		if names[e.Name] > 1 && e.Node != organiser || referenceName.MatchString(e.Name) {
+		isNamesake := names[e.Name] > 1 && e.Node != organiser
+		if isNamesake || referenceName.MatchString(e.Name) {
 			e.Name += " (" + identity.ID(e.Node).Short() + ")"
 		}
 		if e.Rank > 0 {

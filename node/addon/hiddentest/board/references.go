@@ -5,18 +5,14 @@ import (
 	"fmt"
 	"maps"
 	"math"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"caucus/cluster/identity"
 	"caucus/cluster/session"
-	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/ml/table"
-	"caucus/node/addon/hiddentest/split"
 	"caucus/node/api"
-	"caucus/node/scoring/collect"
 	"caucus/node/team"
 )
 
@@ -41,17 +37,6 @@ type ensembleKey struct {
 }
 
 const withheldNote = "the ensemble's score is hidden until somebody submits a new model: switching between old models would reveal test labels"
-
-func referencesFile(board string) string {
-	return filepath.Join(split.Dir, "references-"+strings.TrimSuffix(board, ".json")+".gob")
-}
-
-func readReferences(folder *state.Folder, board string) (r references) {
-	if !collect.Load(folder, referencesFile(board), &r) {
-		return references{}
-	}
-	return r
-}
 
 // addTo puts the scores on a ranked leaderboard, rounded like its entries. The ensemble score is left out if the leaderboard
 // lacks one of its members, as a guest's may. Computing a second ensemble score without them would reveal more of the test.
@@ -96,11 +81,12 @@ func countUpdates(old, now result) int {
 func (k *Scorekeeper) contributors() (counted results, key ensembleKey) {
 	counted = maps.Clone(k.results)
 	maps.DeleteFunc(counted, func(_ identity.ID, r result) bool {
-		return r.whyUnranked() != "" || r.IsTooGood || r.IsOutdated || r.IsEarlier || r.Team != k.teams[0]
+		return r.whyUnranked() != "" || r.IsTooGood || r.IsOutdated || !r.isOfTeam(k.teams.current)
 	})
 	for id, r := range k.results {
 		if r.Tries > 0 {
-			key.paid += table.Hash(r.Order, fmt.Sprint(id, r.Updates, r.Asked, r.Table, r.IsRemoved, r.Team == k.teams[0]))
+			isInTeam := r.Team == k.teams.current
+			key.paid += table.Hash(r.Order, fmt.Sprint(id, r.Updates, r.Asked, r.Table, r.IsRemoved, isInTeam))
 		}
 	}
 	for id, r := range counted {
@@ -134,10 +120,11 @@ func (k *Scorekeeper) updateReferences(ctx context.Context) {
 		case key.paid == spent:
 			r = references{Answer: last.Answer, Always: last.Always, isWithheld: len(counted) > 1}
 		default:
-			r, spent = k.measureReferences(k.team.CurrentView(), counted), key.paid
+			r = k.test.references(k.team.CurrentView(), k.predictionSets(counted))
+			spent = key.paid
 		}
 		r.key = key
-		k.saveVotes(referencesFile(k.test.Board), r)
+		k.store.saveReferences(r)
 		k.mu.Lock()
 		k.references = r
 		// Cache r only if the results have not changed meanwhile. Otherwise r may include prediction sets that key does not describe.
@@ -149,28 +136,35 @@ func (k *Scorekeeper) updateReferences(ctx context.Context) {
 	}
 }
 
-func (k *Scorekeeper) measureReferences(v *team.View, counted results) (r references) {
-	predictionSets := map[identity.ID]predictionSet{}
+// predictionSets loads those predictions of the counted members that still fit the test.
+func (k *Scorekeeper) predictionSets(counted results) map[identity.ID]predictionSet {
+	sets := map[identity.ID]predictionSet{}
 	for _, id := range slices.Sorted(maps.Keys(counted))[:min(len(counted), session.MaxSessions)] { // bounds the memory
-		var p predictionSet
-		if collect.Load(k.team.Folder, k.test.predictionFile(id), &p) && k.test.canGrade(p) {
-			predictionSets[id] = p
+		if p, ok := k.store.loadPredictions(id); ok && k.test.canGrade(p) {
+			sets[id] = p
 		}
 	}
+	return sets
+}
+
+// references scores the constant baseline and, if there are at least two prediction sets, their ensemble.
+func (t grader) references(v *team.View, predictionSets map[identity.ID]predictionSet) (r references) {
 	isFinite := func(figure float64) bool { return figure < math.Inf(1) }
 	card := v.Self.Card.Card
-	if k.test.IsHidden { // members have the training rows anyway, so use the unredacted card, with the exact median
+	if t.IsHidden { // members have the training rows anyway, so use the unredacted card, with the exact median
 		card = v.Self.Model.Card()
 	}
-	answer := k.test.baselinePrediction(card, predictionSets[v.Self.ID])
-	if figure := k.test.gradeBaseline(v, answer); isFinite(figure) {
-		r.Answer, r.Always = answer, figure
+	answer := t.baselinePrediction(card, predictionSets[v.Self.ID])
+	if figure := t.gradeBaseline(v, answer); isFinite(figure) {
+		r.Answer = answer
+		r.Always = figure
 	}
 	if len(predictionSets) < 2 {
 		return r
 	}
-	if figure, members := k.test.ensembleScore(v.Self, predictionSets); len(members) > 1 && isFinite(figure) {
-		r.Together, r.Members = figure, members
+	if figure, members := t.ensembleScore(v.Self, predictionSets); len(members) > 1 && isFinite(figure) {
+		r.Together = figure
+		r.Members = members
 	}
 	return r
 }

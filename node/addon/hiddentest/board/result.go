@@ -1,13 +1,6 @@
 package board
 
-import (
-	"encoding/json"
-	"errors"
-	"io/fs"
-	"os"
-
-	"caucus/cluster/identity"
-)
+import "caucus/cluster/identity"
 
 // A result is the score of a member's latest model. The results of each test are saved in one JSON file.
 type result struct {
@@ -62,18 +55,3 @@ type scoringRun struct {
 
 // results has each member's result on one test.
 type results map[identity.ID]result
-
-// readResults reads a leaderboard file. A missing file means that nobody has been scored yet.
-func readResults(path string) (results, error) {
-	var read results
-	text, err := os.ReadFile(path)
-	if err == nil {
-		err = json.Unmarshal(text, &read)
-	}
-	if errors.Is(err, fs.ErrNotExist) || err == nil && read == nil {
-		return results{}, nil
-	} else if err != nil {
-		return results{}, err
-	}
-	return read, nil
-}

@@ -25,7 +25,10 @@ type routes struct {
 }
 
 func (s routes) add() {
-	s.Feeds = append(s.Feeds, func(*gin.Context) server.Feed { return s.memberFeed }, func(*gin.Context) server.Feed { return s.ownTestFeed })
+	s.Feeds = append(s.Feeds,
+		func(*gin.Context) server.Feed { return s.memberFeed },
+		func(*gin.Context) server.Feed { return s.ownTestFeed },
+	)
 	s.GuestFeeds = append(s.GuestFeeds, s.guestFeed)
 	s.Route("GET /board", server.Public, s.board).Doc(server.TagScores, nil, &api.Board{},
 		"The leaderboard of the team's hidden test, or null if there is none.")
@@ -54,11 +57,12 @@ func (s routes) memberFeed(ctx context.Context, send func(string, any) bool) {
 
 // ownTestFeed adds the exact scores on this node's own hidden test to /events, or null if it has none.
 func (s routes) ownTestFeed(ctx context.Context, send func(string, any) bool) {
-	if s.leaderboard.Scorekeeper == nil {
+	k := s.leaderboard.Scorekeeper
+	if k == nil {
 		send("test", nil)
 		return
 	}
-	server.Repeat(ctx, checkInterval, func() { send("test", s.leaderboard.markOwn(s.leaderboard.Scorekeeper.board(Owner), Owner)) })
+	server.Repeat(ctx, checkInterval, func() { send("test", s.leaderboard.markOwn(k.board(Owner), Owner)) })
 }
 
 // guestFeed adds the leaderboard to /events/public.
@@ -81,12 +85,14 @@ func (s routes) marks(c *gin.Context) (any, error) {
 // marksFile serves one leaderboard as a download, such as /marks/1.csv. "caucus marks 1 --save" writes the same file.
 func (s routes) marksFile(c *gin.Context) (any, error) {
 	s.leaderboard.AwaitLeaderboard(s.Server, c)
-	name, all := c.Param("name"), s.leaderboard.archive()
+	all := s.leaderboard.archive()
+	name := c.Param("name")
 	ending := path.Ext(name)
 	kind := map[string]string{".csv": "text/csv", ".html": "text/html"}[ending]
 	number, err := strconv.Atoi(strings.TrimSuffix(name, ending))
 	if err != nil || kind == "" || number < 1 || number > len(all) {
-		return nil, api.NewProblem(http.StatusNotFound, fmt.Sprintf("there is no leaderboard %.40q. GET /marks lists them: request one by its number, such as /marks/1.csv", name))
+		const text = "there is no leaderboard %.40q. GET /marks lists them: request one by its number, such as /marks/1.csv"
+		return nil, api.NewProblem(http.StatusNotFound, fmt.Sprintf(text, name))
 	}
 	file, err := report.LeaderboardFile(all[number-1].Board, ending, s.Version, time.Now())
 	if err != nil {

@@ -6,19 +6,14 @@ import (
 	"slices"
 
 	"caucus/ml"
-	"caucus/node/scoring/collect"
 	"caucus/node/team"
 )
 
-// hasSavedCard reports whether m has the model card that earned its result r, apart from redaction. If the rules
-// for that have changed since, so has the card's hash, although the model is the same.
-func (k *Scorekeeper) hasSavedCard(m *team.Member, r result) bool {
-	var p predictionSet
-	if !collect.Load(k.team.Folder, k.test.predictionFile(m.ID), &p) || p.Answers != r.Answers {
-		return false
-	}
+// hasCardOf reports whether s has m's model card, apart from redaction. If the rules for that have changed since s was
+// saved, so has the card's hash, although the model is the same.
+func (s submission) hasCardOf(m *team.Member) bool {
 	var saved team.Card
-	if json.Unmarshal(p.Submission.Card, &saved) != nil {
+	if json.Unmarshal(s.Card, &saved) != nil {
 		return false
 	}
 	redacted := func(card ml.Card) []byte {
@@ -34,7 +29,7 @@ func (k *Scorekeeper) hasSavedCard(m *team.Member, r result) bool {
 
 func isTrimmed(card ml.Card) bool {
 	hasSupport := func(c ml.Column) bool { return c.Support > 0 }
-	return slices.ContainsFunc(card.Columns, hasSupport) || card.Number != nil && card.Number.Support > 0
+	return slices.ContainsFunc(card.Columns, hasSupport) || (card.Number != nil && card.Number.Support > 0)
 }
 
 // withoutRanges returns card without what differs between a stored card and today's for the same model.

@@ -4,16 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"math"
-	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 
-	"caucus/cluster/identity"
+	"caucus/cluster/reach"
 	"caucus/ml"
 	"caucus/ml/rowmatch"
+	"caucus/ml/table"
 	"caucus/node/addon/hiddentest/split"
-	"caucus/node/scoring/collect"
 	"caucus/node/team"
 	"caucus/node/vote"
 )
@@ -37,13 +35,48 @@ type predictionSet struct {
 	Submission submission
 }
 
+// A measurement is the outcome of asking one model about the test. If it gave no predictions, only result.Reason is set.
+type measurement struct {
+	predictions []ml.Prediction
+	predicted   predictionSet
+	result      result
+}
+
+func (m measurement) hasAnswered() bool { return m.predictions != nil }
+
+// evaluate scores m's predictions, which it also takes in the form of ballots.
+func (t grader) evaluate(v *team.View, m *team.Member, predictions []ml.Prediction, ballots []vote.Ballot) measurement {
+	predicted := t.predictionSetOf(v, ballots)
+	r := t.score(v, m, ballots, predicted)
+	r.Columns = slices.DeleteFunc(ml.Names(m.Columns), func(name string) bool {
+		return m.IsImageModel() || !t.Inputs.Has(name)
+	})
+	r.ByCopy = m.LentInUse != nil
+	if !m.IsImageModel() {
+		r.Lacks = reach.Printable(m.Lacks(t.Inputs.Names), 60)
+	}
+	for i, p := range predictions { // hash the probabilities too, because the voting weights depend on them
+		r.Answers += table.Hash(t.IDs[i], fmt.Sprintf("%d %.6g %.4f", p.Label, p.Number, p.Probabilities))
+	}
+	predicted.Used = t.hashColumns(t.findColumns(r.Columns))
+	predicted.Answers = r.Answers
+	predicted.Submission = t.submissionOf(m, predictions, ballots)
+	return measurement{predictions: predictions, predicted: predicted, result: r}
+}
+
 // predictionSetOf turns a model's votes into a predictionSet. Every row is scored, so that skipping hard rows gains nothing: an
 // abstention counts as a wrong label or, in a regression, as predicting the median of this node's training targets.
 func (t grader) predictionSetOf(v *team.View, ballots []vote.Ballot) predictionSet {
-	p := predictionSet{Said: map[uint64]string{}, Labels: t.Labels, Right: map[uint64]string{}, Asked: map[uint64]uint64{}}
-	p.Columns = t.Inputs.List
+	p := predictionSet{
+		Said:    map[uint64]string{},
+		Labels:  t.Labels,
+		Right:   map[uint64]string{},
+		Asked:   map[uint64]uint64{},
+		Columns: t.Inputs.List,
+	}
 	for i, id := range distinct(t.IDs) {
-		p.Right[id], p.Asked[id] = t.Answers[i], t.Hashes[i]
+		p.Right[id] = t.Answers[i]
+		p.Asked[id] = t.Hashes[i]
 		switch b := ballots[i]; {
 		case t.IsNumber && b.Abstain != "":
 			p.Said[id] = strconv.FormatFloat(v.Self.Number.Typical, 'g', -1, 64)
@@ -61,7 +94,7 @@ func (t grader) predictionSetOf(v *team.View, ballots []vote.Ballot) predictionS
 }
 
 // score computes m's result. A model gets no score if it answered no row or was trained on rows of the test.
-func (t grader) score(v *team.View, m *team.Member, ballots []vote.Ballot, predicted predictionSet) (r result) {
+func (t grader) score(v *team.View, m *team.Member, ballots []vote.Ballot, predicted predictionSet) result {
 	voted, trainedOn := 0, 0
 	for _, b := range ballots {
 		if b.Abstain == "" {
@@ -72,28 +105,30 @@ func (t grader) score(v *team.View, m *team.Member, ballots []vote.Ballot, predi
 		}
 	}
 	maxTrainedOn := len(ballots) / 20
-	r.Figure = t.grade(predicted)
-	switch {
-	case voted == 0 || math.IsInf(r.Figure, 0):
-		r.Figure, r.Reason = 0, "it abstained on every row"
-	case trainedOn > maxTrainedOn:
-		r.Figure, r.Reason = 0, "it was trained on test rows"
-	case t.IsGivenAway:
-	case v.Self.HandsOut != "" || m.LentInUse != nil:
-		// Check only models trained on the handed-out table, and local copies. Any other member's node reports which test rows
-		// it was trained on, and its model may beat the score on its card just because its own data is harder than the test.
-		r.IsTooGood = isTooGood(m, r.Figure, len(ballots))
+	figure := t.grade(predicted)
+	if voted == 0 || math.IsInf(figure, 0) {
+		return result{Reason: "it abstained on every row"}
 	}
-	return r
+	if trainedOn > maxTrainedOn {
+		return result{Reason: "it was trained on test rows"}
+	}
+	// Check only models trained on the handed-out table, and local copies. Any other member's node reports which test rows
+	// it was trained on, and its model may beat the score on its card just because its own data is harder than the test.
+	isChecked := !t.IsGivenAway && (v.Self.HandsOut != "" || m.LentInUse != nil)
+	return result{Figure: figure, IsTooGood: isChecked && isTooGood(m, figure, len(ballots))}
 }
 
 // isTooGood reports suspected leakage: the test error is less than half of the error on m's model card, and the gap is
 // statistically significant. That catches training on edited test rows, which m's node would not recognise and report.
 func isTooGood(m *team.Member, figure float64, rows int) bool {
 	const minZScore = 3 // the gap must exceed this many standard errors
-	loss, usual, variance := 1-figure, 1-m.Accuracy, m.Accuracy*(1-m.Accuracy)
+	loss := 1 - figure
+	usual := 1 - m.Accuracy
+	variance := m.Accuracy * (1 - m.Accuracy)
 	if m.Number != nil {
-		loss, usual, variance = figure, m.Number.Error, m.Number.Error*m.Number.Error
+		loss = figure
+		usual = m.Number.Error
+		variance = usual * usual
 	}
 	noise := math.Sqrt(variance/float64(rows) + variance/float64(m.Rows))
 	return variance > 0 && loss < usual/2 && usual-loss > minZScore*noise
@@ -124,22 +159,17 @@ func (t grader) isSameClass(a, b string) bool {
 	return i == j
 }
 
-func (t grader) predictionFile(id identity.ID) string {
-	return filepath.Join(split.Dir, fmt.Sprintf("votes-%s-%s.gob", strings.TrimSuffix(t.Board, ".json"), id))
-}
-
-// rescore updates r for the test as it is now. If the saved predictions are missing or no longer fit, r keeps its score
-// and is flagged as outdated.
-func (k *Scorekeeper) rescore(id identity.ID, r result) result {
-	t := k.test
+// rescore updates r for the test as it is now. It calls load for r's predictions only if the test has changed. If they are
+// missing or no longer fit, r keeps its score and is flagged as outdated.
+func (t grader) rescore(r result, load func() predictionSet) result {
 	r.Version = cmp.Or(r.Version, t.LastVersion, t.Version)
 	r.IsOutdated = r.Version != t.Version && r.Reason == ""
 	var p predictionSet
-	mayDiffer := r.IsOutdated || r.Order != t.Order
-	if mayDiffer && (!collect.Load(k.team.Folder, t.predictionFile(id), &p) || p.Answers != r.Answers) {
-		p = predictionSet{} // the predictions were not saved
+	if r.IsOutdated || r.Order != t.Order {
+		p = load()
 	}
-	r.HadOtherNumbers, r.EditedRows = false, t.editedRows(r, p)
+	r.HadOtherNumbers = false
+	r.EditedRows = t.editedRows(r, p)
 	r.HadOtherCells = r.EditedRows > 0
 	if r.IsOutdated && p.Said != nil {
 		r = t.regrade(r, p)
@@ -157,7 +187,9 @@ func (t grader) regrade(r result, p predictionSet) result {
 		return r
 	}
 	if figure := t.grade(p); t.canGrade(p) && !math.IsInf(figure, 0) {
-		r.Figure, r.Version, r.IsOutdated = figure, t.Version, false
+		r.Figure = figure
+		r.Version = t.Version
+		r.IsOutdated = false
 		r.HadOtherAnswers = hadOtherAnswers
 	}
 	return r
@@ -179,7 +211,8 @@ func (t grader) isRecoded(p predictionSet, figure float64) bool {
 		if t.IsNumber {
 			before, _ := ml.ReadNumber(class)
 			now, _ := ml.ReadNumber(t.Answers[i])
-			class, isSame = "", math.Abs(now-before) <= figure
+			class = ""
+			isSame = math.Abs(now-before) <= figure
 		}
 		rows[class]++
 		if !isSame {

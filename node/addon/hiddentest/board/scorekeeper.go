@@ -5,8 +5,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
 	"sync"
 	"time"
@@ -15,8 +13,6 @@ import (
 	"caucus/cluster/reach"
 	"caucus/internal/phrase"
 	"caucus/ml"
-	"caucus/ml/table"
-	"caucus/node/addon/hiddentest/split"
 	"caucus/node/api"
 	"caucus/node/queue"
 	"caucus/node/scoring/collect"
@@ -32,6 +28,7 @@ type modelID struct {
 	otherTask string
 }
 
+// A reply is the outcome of the last attempt to ask a member.
 type reply struct {
 	modelID
 	votes
@@ -41,33 +38,38 @@ type reply struct {
 type Scorekeeper struct {
 	team      *team.Team
 	test      grader
-	file      string // path of the results file, relative to the state directory
-	localOnly bool
-	saved     chan struct{} // tells updateReferences that the results have changed
+	store     store
+	localOnly bool          // the test's rows must not leave this machine
 	isActive  func() bool   // see Config.IsActive
+	saved     chan struct{} // tells updateReferences that the results have changed
 
 	mu         sync.Mutex
 	isOpen     bool
 	results    results
 	references references
-	teams      [2]teamID // the team's identity now, and before its token last changed
+	teams      teamIDs
 	replies    map[identity.ID]reply
-	busy       map[identity.ID]bool
+	busy       map[identity.ID]bool // the members that are being asked
 }
 
-func newScorekeeper(t *team.Team, test *split.TestSet, localOnly bool) *Scorekeeper {
-	k := &Scorekeeper{team: t, test: grader{test}, file: filepath.Join(split.Dir, test.Board), localOnly: localOnly, replies: map[identity.ID]reply{}, busy: map[identity.ID]bool{}}
-	k.saved, k.references = make(chan struct{}, 1), readReferences(t.Folder, test.Board)
-	_ = os.MkdirAll(t.Folder.Path(split.Dir), 0o700) // ignore the error: saving the results will report it
-	var err error
-	if k.results, err = readResults(t.Folder.Path(k.file)); err != nil {
-		aside := t.Folder.Path(k.file + ".damaged")
-		_ = os.Rename(t.Folder.Path(k.file), aside) // ignore the error: saving the results will report it
-		t.Log.Warn("the leaderboard file is damaged; starting an empty one, and keeping the old file", "file", aside, "error", err)
+// newScorekeeper loads the results on c.Test, and rescores them in case the test was edited.
+func newScorekeeper(t *team.Team, c Config, localOnly bool) *Scorekeeper {
+	files := newStore(t, c.Test.Board)
+	k := &Scorekeeper{
+		team:       t,
+		test:       grader{c.Test},
+		store:      files,
+		localOnly:  localOnly,
+		isActive:   c.IsActive,
+		saved:      make(chan struct{}, 1),
+		results:    files.openResults(),
+		references: files.loadReferences(),
+		replies:    map[identity.ID]reply{},
+		busy:       map[identity.ID]bool{},
 	}
 	for id, r := range k.results {
-		r.Team = cmp.Or(r.Team, k.teamNow())
-		k.results[id] = k.rescore(id, r)
+		r.Team = cmp.Or(r.Team, teamIDOf(t.Folder))
+		k.results[id] = k.test.rescore(r, func() predictionSet { return files.predictionsBehind(id, r) })
 	}
 	return k
 }
@@ -89,7 +91,9 @@ func (k *Scorekeeper) measureDue(_ context.Context, v *team.View) {
 	defer k.mu.Unlock()
 	// Forget only members that have left the team. A member that restarts shows its old version for a moment, and without its
 	// reply it would be measured again for that version.
-	maps.DeleteFunc(k.replies, func(id identity.ID, _ reply) bool { return v.Member(id) == nil && !k.team.Cluster.IsKnownMember(id) })
+	maps.DeleteFunc(k.replies, func(id identity.ID, _ reply) bool {
+		return v.Member(id) == nil && !k.team.Cluster.IsKnownMember(id)
+	})
 	for id, r := range k.results {
 		if r.IsMailed && !r.IsRemoved && !k.team.IsKnownMember(id) {
 			r.IsRemoved = true
@@ -126,15 +130,16 @@ func (k *Scorekeeper) answerer(v *team.View, m *team.Member) (_ *team.Member, wh
 // otherTask explains why m's model does not fit the hidden test. Every node shows the text, so it avoids "you" and "this
 // node".
 func otherTask(self, m *team.Member) string {
-	switch hasFlowers := m.IsIris() && !self.IsIris(); {
-	case hasFlowers && self.HandsOut != "":
+	hasOnlyIris := m.IsIris() && !self.IsIris()
+	switch {
+	case hasOnlyIris && self.HandsOut != "":
 		return "it has only the Iris example, and must restart to get the table"
-	case hasFlowers:
+	case hasOnlyIris:
 		return "it is trained only on the Iris example"
 	case m.Target != "" && self.Target != "" && ml.ColumnKey(m.Target) != ml.ColumnKey(self.Target):
 		return fmt.Sprintf("it predicts %s, not %s", reach.Printable(m.Target, 60), self.Target)
 	case m.Labels != nil && self.Labels != nil:
-		return fmt.Sprintf("its classes or features differ from those of the test, whose classes are %s", phrase.Names(self.Labels))
+		return "its classes or features differ from those of the test, whose classes are " + phrase.Names(self.Labels)
 	}
 	return fmt.Sprintf(`its table does not match that of %s ("caucus compare" shows where)`, self.Name)
 }
@@ -143,7 +148,8 @@ func modelOf(m *team.Member) modelID { return modelID{m.Version, m.LentInUse, m.
 
 // isDue reports whether m can be asked now and its current model has not been measured yet.
 func (k *Scorekeeper) isDue(v *team.View, m *team.Member) bool {
-	if m.CardPending || !m.CanVote() || !m.Online && !k.localOnly && !m.IsMailed() {
+	isReachable := m.Online || k.localOnly || m.IsMailed()
+	if m.CardPending || !m.CanVote() || !isReachable {
 		return false
 	}
 	by, _ := k.answerer(v, m)
@@ -154,38 +160,38 @@ func (k *Scorekeeper) isDue(v *team.View, m *team.Member) bool {
 // measure scores m on the test and records the result. After a failure, m is due again in retryDelay.
 func (k *Scorekeeper) measure(ctx context.Context, v *team.View, m *team.Member) {
 	by, whyNot := k.answerer(v, m)
-	now, r := reply{modelID: modelOf(by)}, result{Reason: whyNot}
-	var predicted predictionSet
+	got := measurement{result: result{Reason: whyNot}}
 	var err error
 	if whyNot == "" {
-		now.Predictions, predicted, r, err = k.ask(ctx, v, by)
+		got, err = k.ask(ctx, v, by)
 	}
-	same := k.team.Refresh().Member(m.ID)
-	hasChanged := same == nil || same.Version != m.Version
+	latest := k.team.Refresh().Member(m.ID)
+	hasChanged := latest == nil || latest.Version != m.Version
 	counts := k.team.Cluster.IsTeammate(m.ID, k.team.Cluster.TeamTag()) && k.isActive()
 	if err != nil || hasChanged || !counts {
-		now.Predictions, r = nil, result{Reason: "it has not responded yet"}
+		got = measurement{result: result{Reason: "it has not responded yet"}}
 		time.AfterFunc(retryDelay, func() { k.forgetFailure(m.ID) })
 	}
-	now.IsTooGood, now.Key = r.IsTooGood, k.keyOf(m)
-	now.Card, now.Questions = hashCard(0, m), k.test.Hashes
+
+	cast := k.test.votesIn(got, m)
 	if !m.IsLender() && m.Lent == nil {
-		_ = k.team.Folder.Remove(votesFile(m.ID)) // ignore the error: usually there is no file
-	} else if now.Predictions != nil && by.LentInUse == nil && m.ID != v.Self.ID {
-		k.saveVotes(votesFile(m.ID), now.votes)
+		k.store.removeVotes(m.ID)
+	} else if got.hasAnswered() && by.LentInUse == nil && m.ID != v.Self.ID {
+		k.store.saveVotes(m.ID, cast)
 	}
+
 	k.mu.Lock()
-	k.replies[m.ID] = now
+	defer k.mu.Unlock()
+	k.replies[m.ID] = reply{modelOf(by), cast}
 	delete(k.busy, m.ID)
 	if counts {
-		k.recordResult(m, r, predicted, now.Predictions != nil)
+		k.recordResult(m, got)
 	}
-	if now.Predictions != nil {
+	if got.hasAnswered() {
 		k.team.AddEvidence() // under k.mu, so that nobody sees the new score beside weights that count as current
 	} else {
 		k.team.Changed()
 	}
-	k.mu.Unlock()
 }
 
 // forgetFailure makes a member due again, unless it has answered meanwhile.
@@ -199,32 +205,21 @@ func (k *Scorekeeper) forgetFailure(id identity.ID) {
 }
 
 // ask sends the test's rows to m and scores its predictions.
-func (k *Scorekeeper) ask(ctx context.Context, v *team.View, m *team.Member) (predictions []ml.Prediction, predicted predictionSet, r result, err error) {
+func (k *Scorekeeper) ask(ctx context.Context, v *team.View, m *team.Member) (measurement, error) {
 	given := k.test.Inputs.For(m.Card.Card, m.Names)
 	limits := collect.Limits{Timeout: 30 * time.Second, BatchCells: 50_000}
-	if predictions, err = collect.Ask(team.WithContentKind(ctx, api.SentTestRows), v, m, given, limits); err != nil {
-		return nil, predicted, r, err
+	predictions, err := collect.Ask(team.WithContentKind(ctx, api.SentTestRows), v, m, given, limits)
+	if err != nil {
+		return measurement{}, err
 	}
 	if slices.ContainsFunc(predictions, func(p ml.Prediction) bool { return p.IsBusy }) {
-		return nil, predicted, r, queue.ErrBusy
+		return measurement{}, queue.ErrBusy
 	}
 	ballots, err := m.Ballots(given, predictions)
 	if err != nil {
-		return nil, predicted, r, err
+		return measurement{}, err
 	}
-	predicted = k.test.predictionSetOf(v, ballots)
-	r = k.test.score(v, m, ballots, predicted)
-	r.Columns = slices.DeleteFunc(ml.Names(m.Columns), func(name string) bool { return m.IsImageModel() || !k.test.Inputs.Has(name) })
-	predicted.Used = k.test.hashColumns(k.test.findColumns(r.Columns))
-	r.ByCopy = m.LentInUse != nil
-	if !m.IsImageModel() {
-		r.Lacks = reach.Printable(m.Lacks(k.test.Inputs.Names), 60)
-	}
-	for i, p := range predictions { // hash the probabilities too, because the voting weights depend on them
-		r.Answers += table.Hash(k.test.IDs[i], fmt.Sprintf("%d %.6g %.4f", p.Label, p.Number, p.Probabilities))
-	}
-	predicted.Answers, predicted.Submission = r.Answers, k.test.submissionOf(m, predictions, ballots)
-	return predictions, predicted, r, nil
+	return k.test.evaluate(v, m, predictions, ballots), nil
 }
 
 // hasAskedAll reports whether every member of v has been asked about the test.

@@ -11,7 +11,6 @@ import (
 	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/node/addon/hiddentest/split"
-	"caucus/node/scoring/collect"
 )
 
 // Gob matches fields by name, and silently leaves a renamed one empty. So the next tests check the fields that are set
@@ -49,10 +48,10 @@ func TestStoredVotesKeepTheirFields(t *testing.T) {
 	if err != nil || len(saved.Tables) != 1 || len(saved.Tests) != 1 {
 		t.Fatalf("the teacher has %d tables and %d tests: %v", len(saved.Tables), len(saved.Tests), err)
 	}
-	test := grader{&split.TestSet{Board: saved.Tests[0].Board}}
-	var lent votes
-	var scored predictionSet
-	if !collect.Load(folder, votesFile(ana), &lent) || !collect.Load(folder, test.predictionFile(ana), &scored) {
+	files := store{folder: folder, board: saved.Tests[0].Board}
+	lent, hasVotes := files.loadVotes(ana)
+	scored, hasPredictions := files.loadPredictions(ana)
+	if !hasVotes || !hasPredictions {
 		t.Fatal("ana's votes cannot be read")
 	}
 	summary := func(predictions []ml.Prediction) string {
@@ -64,7 +63,7 @@ func TestStoredVotesKeepTheirFields(t *testing.T) {
 		return fmt.Sprint(classes, " with ", probabilities, " probabilities")
 	}
 	const predicted = "map[0:16 1:20] with 72 probabilities"
-	scores := readReferences(folder, test.Board)
+	scores := files.loadReferences()
 	checkFields(t, []storedField{
 		{"votes.Predictions", summary(lent.Predictions), predicted},
 		{"votes.Key", lent.Key, "17833825973885986898"},

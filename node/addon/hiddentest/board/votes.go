@@ -2,13 +2,10 @@ package board
 
 import (
 	"encoding/json"
-	"path/filepath"
 	"slices"
 
-	"caucus/cluster/identity"
 	"caucus/ml"
 	"caucus/ml/table"
-	"caucus/node/addon/hiddentest/split"
 	"caucus/node/input"
 	"caucus/node/scoring/collect"
 	"caucus/node/scoring/validation"
@@ -21,53 +18,62 @@ import (
 type votes struct {
 	Predictions []ml.Prediction // nil if the model was not asked or did not answer
 	IsTooGood   bool            // the score suggests leakage, so it must not raise the member's voting weight
-	Key         uint64          // hash of the inputs and the model's card; see keyOf
+	Key         uint64          // hash of the inputs, in order, and the model's card
 
-	// These fields let votesOf reuse saved votes after rows were deleted from the test.
+	// These fields let grader.reuse find the votes after rows were deleted from the test.
 	Card      uint64   // hash of the model's card
 	Questions []uint64 // hash of the row of each prediction
 }
 
-// keyOf hashes the test's inputs, in order, and m's card. Saved votes with the same key can be used without reordering.
-func (k *Scorekeeper) keyOf(m *team.Member) uint64 { return hashCard(k.test.Order, m) }
-
-func hashCard(start uint64, m *team.Member) uint64 {
-	card, _ := json.Marshal(m.Card.Card) // cannot fail: cards are sent as JSON
-	return table.Hash(start, string(card))
-}
-
-func votesFile(id identity.ID) string { return filepath.Join(split.Dir, "votes-"+string(id)+".gob") }
-
-func (k *Scorekeeper) saveVotes(file string, votes any) {
-	if err := collect.Save(k.team.Folder, file, votes); err != nil {
-		k.team.Log.Warn("saving predictions on the hidden test failed", "error", err)
+// votesIn returns the votes in a measurement of m.
+func (t grader) votesIn(got measurement, m *team.Member) votes {
+	return votes{
+		Predictions: got.predictions,
+		IsTooGood:   got.result.IsTooGood,
+		Key:         hashCard(t.Order, m),
+		Card:        hashCard(0, m),
+		Questions:   t.Hashes,
 	}
 }
 
-// votesOf returns the votes of m's current model, from memory or from disk. They are empty if it has not answered.
-func (k *Scorekeeper) votesOf(v *team.View, m *team.Member) (saved votes) {
-	k.mu.Lock()
-	r, wasAsked := k.replies[m.ID]
-	isStale := m.CardPending || !m.CanVote() || k.isDue(v, m)
-	k.mu.Unlock()
-	if isStale {
-		return votes{}
-	} else if wasAsked {
-		return r.votes
-	}
-	if !collect.Load(k.team.Folder, votesFile(m.ID), &saved) {
-		return votes{}
-	} else if saved.Key == k.keyOf(m) {
+// reuse returns m's saved votes in the order of the test's rows. They are empty if m's model has changed, or if the test has
+// a new row.
+func (t grader) reuse(saved votes, m *team.Member) votes {
+	if saved.Key == hashCard(t.Order, m) {
 		return saved
 	}
 	var indexes []int
-	for _, hash := range k.test.Hashes {
+	for _, hash := range t.Hashes {
 		indexes = append(indexes, slices.Index(saved.Questions, hash))
 	}
 	if saved.Card != hashCard(0, m) || slices.Contains(indexes, -1) {
 		return votes{}
 	}
 	return votes{Predictions: table.Pick(saved.Predictions, indexes), IsTooGood: saved.IsTooGood}
+}
+
+func hashCard(start uint64, m *team.Member) uint64 {
+	card, _ := json.Marshal(m.Card.Card) // cannot fail: cards are sent as JSON
+	return table.Hash(start, string(card))
+}
+
+// votesOf returns the votes of m's current model, from memory or from disk. They are empty if it has not answered.
+func (k *Scorekeeper) votesOf(v *team.View, m *team.Member) votes {
+	k.mu.Lock()
+	r, wasAsked := k.replies[m.ID]
+	isStale := m.CardPending || !m.CanVote() || k.isDue(v, m)
+	k.mu.Unlock()
+	if isStale {
+		return votes{}
+	}
+	if wasAsked {
+		return r.votes
+	}
+	saved, ok := k.store.loadVotes(m.ID)
+	if !ok {
+		return votes{}
+	}
+	return k.test.reuse(saved, m)
 }
 
 // Evidence returns the hidden test as data for fitting the voting weights: its rows, their true labels, and the votes by
@@ -79,7 +85,8 @@ func (k *Scorekeeper) Evidence(v *team.View) (asked input.Rows, answers []string
 		if len(its.Predictions) != len(all) {
 			continue
 		}
-		ballots, _ := m.Ballots(k.test.Inputs.For(m.Card.Card, m.Names), its.Predictions) // cannot fail: ask has checked them
+		given := k.test.Inputs.For(m.Card.Card, m.Names)
+		ballots, _ := m.Ballots(given, its.Predictions) // cannot fail: ask has checked them
 		for i, b := range ballots {
 			if its.IsTooGood && j > 0 {
 				b.Origin = vote.SuspectedLeak
@@ -91,4 +98,4 @@ func (k *Scorekeeper) Evidence(v *team.View) (asked input.Rows, answers []string
 }
 
 // SetFolds assigns the rows of Evidence to folds.
-func (k *Scorekeeper) SetFolds(rows []validation.Row) { k.test.SetFolds(rows) }
+func (k *Scorekeeper) SetFolds(rows []validation.Row) { k.test.setFolds(rows) }
