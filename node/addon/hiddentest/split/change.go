@@ -43,7 +43,11 @@ func Change(old State, w Settings) (Outcome, error) {
 	s.Provisional = ""
 	s.HandsOut = w.Source != nil
 	s.addDropped(w.Dropped)
-	o.Impact = Impact{tests: len(old.Tests), EndsContest: w.NewContest && old.Tests != nil, EndsHandOut: old.HandsOut && !s.HandsOut}
+	o.Impact = Impact{
+		EndsContest: w.NewContest && old.Tests != nil,
+		EndsHandOut: old.HandsOut && !s.HandsOut,
+		tests:       len(old.Tests),
+	}
 	if w.Source == nil {
 		s.MarkTrainedOn(w.Learns)
 		if t := w.Test; t != nil && t.images == nil {
@@ -51,24 +55,20 @@ func Change(old State, w Settings) (Outcome, error) {
 		}
 		return o, nil
 	}
-	c := &change{Outcome: &o, Settings: w, answer: w.Source.whole.AnswerName, isProvisional: old.Provisional == w.Source.Terms()}
-	s.File, s.Sheet = w.Source.absPath, w.Source.sheetName
-	known := slices.Clone(s.Tables)
-	c.matching = s.takeTable(w.Source.cells)
-	c.isOtherTable = len(known) > 0 && c.old != known[len(known)-1]
-	c.FindRows(c.answer, w.Source.unused())
-	c.table = c.merged()
+	s.File = w.Source.absPath
+	s.Sheet = w.Source.sheetName
+	c := &change{
+		Outcome:       &o,
+		Settings:      w,
+		answer:        w.Source.whole.AnswerName,
+		isProvisional: old.Provisional == w.Source.Terms(),
+	}
+	c.matchRows()
 	c.findExposures()
-	var err error
-	if w.Source.test != nil {
-		err = c.withholdTest()
-	} else {
-		err = c.hideRows()
+	if err := c.chooseSides(); err != nil {
+		return Outcome{}, err
 	}
-	if err == nil {
-		err = c.checkAgreed()
-	}
-	if err != nil {
+	if err := c.checkAgreed(); err != nil {
 		return Outcome{}, err
 	}
 	c.listRows()
@@ -94,3 +94,15 @@ type change struct {
 	exposures []exposure // what members may know of each row of the file
 	keptBack  []reason   // for each row, why members were not given it before this change
 }
+
+// matchRows finds the saved version of the file, pairs their rows, and merges the two into c.table.
+func (c *change) matchRows() {
+	known := slices.Clone(c.State.Tables)
+	c.matching = c.State.takeTable(c.Source.cells)
+	c.isOtherTable = len(known) > 0 && c.old != known[len(known)-1]
+	c.FindRows(c.answer, c.Source.unused())
+	c.table = c.merged()
+}
+
+// hasNewRows reports whether the file has a row that matches no saved one.
+func (c *change) hasNewRows() bool { return slices.Contains(c.From, -1) }

@@ -13,7 +13,8 @@ import (
 // checkAgreed fails if members would get new or edited data that the user has not approved by typing --hand-out. Online
 // members would download it at once.
 func (c *change) checkAgreed() error {
-	s, source := &c.State, c.Source
+	s := &c.State
+	source := c.Source
 	if slices.Contains(s.Agreed, source.Terms()) {
 		return nil
 	}
@@ -22,9 +23,11 @@ func (c *change) checkAgreed() error {
 		s.Agreed = append(s.Agreed, source.Terms())
 		return nil
 	case slices.Contains(s.Agreed, source.content):
-		return fmt.Errorf("with a separate test set, members also get the rows that were hidden so far. %w", advice.ConfirmHandOut)
+		const text = "with a separate test set, members also get the rows that were hidden so far. %w"
+		return fmt.Errorf(text, advice.ConfirmHandOut)
 	}
-	return fmt.Errorf("%s has changed since you handed it out, and members would get the new version. %w", source.path, advice.ConfirmHandOut)
+	const text = "%s has changed since you handed it out, and members would get the new version. %w"
+	return fmt.Errorf(text, source.path, advice.ConfirmHandOut)
 }
 
 // needConsent reports for each row whether it may be a withheld row in an edited form. The rule is: while any withheld
@@ -46,7 +49,9 @@ func (c *change) listRows() {
 		return
 	}
 	leaving := rowmatch.Count(table.Pick(c.keptBack, c.table.indexes(row.isHandedOut)))
-	c.Impact.HiddenRows, c.Impact.TestRows, c.Impact.UnsureRows = leaving[wasHidden], leaving[wasInTest], leaving[mayBeEdited]
+	c.Impact.HiddenRows = leaving[wasHidden]
+	c.Impact.TestRows = leaving[wasInTest]
+	c.Impact.UnsureRows = leaving[mayBeEdited]
 	if c.Impact.HiddenRows+c.Impact.TestRows+c.Impact.UnsureRows > 0 {
 		c.Impact.content = c.Source.content
 	}
@@ -55,17 +60,22 @@ func (c *change) listRows() {
 // listColumns finds the formerly dropped columns that members would now get. It moves them from State.Dropped to c.Impact,
 // which warns the user. Each table also remembers its own, since consent to a column does not extend to another table's.
 func (c *change) listColumns() {
-	s, shared := &c.State, c.Source.shared().names
+	s := &c.State
+	shared := c.Source.shared().names
 	s.addDropped(c.Source.whole.Dropped)
 	dropped := slices.Concat(s.Dropped, c.old.Dropped)
-	isGone := false
+	lacksDropped := false // a dropped column is gone, so a new one may be it under another name
 	for j, name := range c.old.Names {
-		isGone = isGone || ml.FindName(dropped, name) >= 0 && (c.InNew[j] < 0 || ml.FindName(c.now.Names, name) < 0)
+		isGone := c.InNew[j] < 0 || ml.FindName(c.now.Names, name) < 0
+		if isGone && ml.FindName(dropped, name) >= 0 {
+			lacksDropped = true
+		}
 	}
 	for _, name := range shared {
 		if j := ml.FindName(s.Dropped, name); j >= 0 {
-			c.Impact.Columns, s.Dropped = append(c.Impact.Columns, name), slices.Delete(s.Dropped, j, j+1)
-		} else if isGone && ml.FindName(c.old.Names, name) < 0 {
+			c.Impact.Columns = append(c.Impact.Columns, name)
+			s.Dropped = slices.Delete(s.Dropped, j, j+1)
+		} else if lacksDropped && ml.FindName(c.old.Names, name) < 0 {
 			c.Impact.UnsureColumns = append(c.Impact.UnsureColumns, name)
 		} else if ml.FindName(c.old.Dropped, name) >= 0 {
 			c.Impact.Columns = append(c.Impact.Columns, name)
@@ -84,8 +94,7 @@ func (c *change) listColumns() {
 func (c *change) listAnswers() {
 	shared := c.Source.shared().names
 	isShared := func(name string) bool { return ml.FindName(shared, name) >= 0 }
-	staysBack := func(r row) bool { return r.isHidden() || r.isWithheld() }
-	hidesTheSame := slices.Contains(table.Pick(c.keptBack, c.table.indexes(staysBack)), wasHidden)
+	hidesTheSame := slices.Contains(table.Pick(c.keptBack, c.table.indexes(row.staysBack)), wasHidden)
 	var stillKept []string
 	for _, name := range c.table.Targets {
 		switch {

@@ -24,7 +24,8 @@ func (t *HandOut) ForSpreadsheet() (file []byte, escaped string, err error) {
 	for _, row := range rows {
 		for j, cell := range row {
 			if formula.MatchString(cell) {
-				row[j], escaped = "'"+cell, cell
+				row[j] = "'" + cell
+				escaped = cell
 			}
 		}
 	}
@@ -67,10 +68,12 @@ func (t *HandOut) Plain() (rows []byte, textColumns []int, err error) {
 func plainCell(form table.Form, cell string) string {
 	value := form.Read(cell)
 	x, isNumber := value.Number()
-	switch asTyped, _ := strconv.ParseFloat(cell, 64); {
+	asTyped, _ := strconv.ParseFloat(cell, 64)
+	isPlain := isNumber && x == asTyped && x != 0
+	switch {
 	case value.IsUnknown():
 		return ""
-	case form.Text || form.Date != "" || isNumber && x == asTyped && x != 0: // keep the text: as a float, a long id would lose digits
+	case form.Text || form.Date != "" || isPlain: // keep the text: as a float, a long id would lose digits
 		return cell
 	case isNumber:
 		return value.String()

@@ -49,9 +49,11 @@ func draw(keys []uint64, units []int32, exposures []exposure, dates []float64) (
 			u = &unit{key: key, first: math.Inf(1)}
 			byNumber[units[i]] = u
 		}
-		u.rows, u.past = append(u.rows, i), max(u.past, exposures[i])
+		u.rows = append(u.rows, i)
+		u.past = max(u.past, exposures[i])
 		if dates != nil {
-			u.first, u.past = min(u.first, dates[i]), max(u.past, isNew) // an unknown date is NaN, which sorts as the oldest
+			u.first = min(u.first, dates[i]) // an unknown date is NaN, which sorts as the oldest
+			u.past = max(u.past, isNew)
 		}
 	}
 	order := slices.SortedFunc(maps.Values(byNumber), func(a, b *unit) int {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
-	"io"
 	"slices"
 	"strconv"
 	"strings"
@@ -168,7 +167,7 @@ func (t *HandOut) hashed() *record {
 		return nil
 	}
 	s := newTextTable(r.Names(), r.Names())
-	for cells, err := r.Next(); err != io.EOF; cells, err = r.Next() {
+	for cells, err := range r.All() {
 		if err != nil {
 			return nil
 		}

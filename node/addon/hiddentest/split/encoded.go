@@ -84,7 +84,8 @@ func float32Hash(cell string) uint32 {
 // withOneHot adds to v each of the named columns that pandas.get_dummies would make of it, such as town_Oslo.
 func withOneHot(v rowmatch.Version, names []string) rowmatch.Version {
 	out := v
-	out.Names, out.Cells = slices.Clone(v.Names), slices.Clone(v.Cells)
+	out.Names = slices.Clone(v.Names)
+	out.Cells = slices.Clone(v.Cells)
 	zero, one := rowmatch.CellHash("0"), rowmatch.CellHash("1")
 	for j, column := range v.Names {
 		for _, name := range names {
@@ -92,13 +93,15 @@ func withOneHot(v rowmatch.Version, names []string) rowmatch.Version {
 			if !ok {
 				continue
 			}
-			hash, cells := float32Hash(category), slices.Repeat([]uint32{zero}, v.Len)
+			hash := float32Hash(category)
+			cells := slices.Repeat([]uint32{zero}, v.Len)
 			for i, cell := range v.Cells[j] {
 				if cell == hash {
 					cells[i] = one
 				}
 			}
-			out.Names, out.Cells = append(out.Names, name), append(out.Cells, cells)
+			out.Names = append(out.Names, name)
+			out.Cells = append(out.Cells, cells)
 		}
 	}
 	return out

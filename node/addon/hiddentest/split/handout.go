@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
@@ -67,7 +68,9 @@ func (t *HandOut) Save(dir string) (path string, err error) {
 	}
 	files, _ := os.ReadDir(dir) // ignore the error: the clean-up is optional
 	for _, file := range files {
-		if name := file.Name(); filepath.Ext(name) == ".csv" && name != t.Digest+".csv" && name != takenOffer(dir).Digest+".csv" {
+		name := file.Name()
+		digest, isTable := strings.CutSuffix(name, ".csv")
+		if isTable && digest != t.Digest && digest != takenOffer(dir).Digest {
 			_ = os.Remove(filepath.Join(dir, name))
 		}
 	}
@@ -107,7 +110,8 @@ func takenOffer(dir string) (o Offer) {
 // LoadHandOut returns the table that a node has got from a teammate. It is nil if there is none, or if it is damaged.
 func LoadHandOut(dir string) *HandOut {
 	t := &HandOut{Offer: takenOffer(dir)}
-	if t.CSV, _ = os.ReadFile(filepath.Join(dir, t.Digest+".csv")); t.Hash() != t.Digest {
+	t.CSV, _ = os.ReadFile(filepath.Join(dir, t.Digest+".csv")) // ignore the error: the hash then differs
+	if t.Hash() != t.Digest {
 		return nil
 	}
 	return t

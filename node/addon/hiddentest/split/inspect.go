@@ -22,7 +22,9 @@ func (t *Test) inspect(own ml.Card) error {
 	}
 	answers := rowmatch.Count(t.Answers)
 	if len(answers) == 1 {
-		t.Notes = append(t.Notes, fmt.Sprintf("every test row has the same target value, %.40q. If that is a placeholder, the scores are meaningless: use a file with the true labels", t.Answers[0]))
+		const text = "every test row has the same target value, %.40q. " +
+			"If that is a placeholder, the scores are meaningless: use a file with the true labels"
+		t.Notes = append(t.Notes, fmt.Sprintf(text, t.Answers[0]))
 		t.warn("all test rows have the same target value, so the ranks mean little")
 		return nil
 	}
@@ -30,12 +32,14 @@ func (t *Test) inspect(own ml.Card) error {
 	rowsWithUnknown := 0
 	for _, answer := range slices.Sorted(maps.Keys(answers)) {
 		if !t.IsNumber && ml.MatchLabel(own.Labels, answer) < 0 {
-			unknown, rowsWithUnknown = append(unknown, answer), rowsWithUnknown+answers[answer]
+			unknown = append(unknown, answer)
+			rowsWithUnknown += answers[answer]
 		}
 	}
 	if unknown != nil {
-		t.Notes = append(t.Notes, fmt.Sprintf("your test set has %s of a class that your table lacks: %s. A model that was not trained on it gets them wrong",
-			ml.CountRows(rowsWithUnknown), phrase.Names(unknown)))
+		const text = "your test set has %s of a class that your table lacks: %s. " +
+			"A model that was not trained on it gets them wrong"
+		t.Notes = append(t.Notes, fmt.Sprintf(text, ml.CountRows(rowsWithUnknown), phrase.Names(unknown)))
 	}
 	if name := t.givenAwayBy(own); name != "" {
 		t.IsGivenAway = true

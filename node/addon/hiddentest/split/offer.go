@@ -10,52 +10,80 @@ import (
 
 // makeOffer builds the members' training table (c.Offered) and the hidden test (c.Hidden), and stores c.table in the state.
 func (c *change) makeOffer() {
-	s, whole, shared := &c.State, c.Source.whole, c.Source.shared()
-	out, hiddenRows, withheldRows := c.table.indexes(row.isHandedOut), c.table.indexes(row.isHidden), c.table.indexes(row.isWithheld)
-	c.orderRows(out)
-	t := &HandOut{Offer: NewOffer(c.answer, whole.Numbers != nil), CSV: shared.pick(out).text(',')}
-	t.Digest, t.Rows, t.Withheld, t.Columns = t.Hash(), len(out), len(withheldRows)-c.Impact.StillHidden, shared.names
+	t := c.newHandOut()
+	s := &c.State
 	if t.Digest != s.Digest {
 		s.Digest = t.Digest
 		s.Offers++
 	}
-	t.number, s.Columns = s.Offers, shared.names
-	t.isTrainedOnTest = slices.ContainsFunc(table.Pick(c.table.Rows, append(withheldRows, hiddenRows...)), func(r row) bool { return r.IsLearnt })
-	s.Tables = append(s.Tables, c.table)
-	for i, table := range s.Tables {
-		s.Tables[i] = table.edited(func(r *row) {
-			if isOffered := table == c.table && r.isHandedOut(); isOffered && r.Offer == 0 {
-				r.Offer = t.number
-			} else if !isOffered && !s.wasSent(*r) {
+	t.number = s.Offers
+	s.Columns = t.Columns
+	s.addOffered(c.table)
+	c.Offered = t
+	if c.Source.test == nil {
+		c.Hidden = c.newHiddenTest()
+		c.Hidden.setOffered(t)
+		c.Impact.IsTrainedOnTest = t.isTrainedOnTest
+	}
+}
+
+// newHandOut returns the members' training table, which has no number yet.
+func (c *change) newHandOut() *HandOut {
+	shared := c.Source.shared()
+	rows := c.table.indexes(row.isHandedOut)
+	c.orderRows(rows)
+	t := &HandOut{
+		Offer:    NewOffer(c.answer, c.Source.whole.Numbers != nil),
+		CSV:      shared.pick(rows).text(','),
+		Rows:     len(rows),
+		Withheld: len(c.table.indexes(row.isWithheld)) - c.Impact.StillHidden,
+		Columns:  shared.names,
+	}
+	t.Digest = t.Hash()
+	t.isTrainedOnTest = slices.ContainsFunc(c.table.Rows, func(r row) bool { return r.staysBack() && r.IsLearnt })
+	return t
+}
+
+// addOffered appends the table whose handed-out rows are offered as version s.Offers. It withdraws the offer of all other
+// rows that no member has downloaded.
+func (s *State) addOffered(offered *record) {
+	s.Tables = append(s.Tables, offered)
+	for i, known := range s.Tables {
+		s.Tables[i] = known.edited(func(r *row) {
+			isOffered := known == offered && r.isHandedOut()
+			switch {
+			case isOffered && r.Offer == 0:
+				r.Offer = s.Offers
+			case !isOffered && !s.wasSent(*r):
 				r.Offer = 0
 			}
 		})
 	}
-	c.Offered = t
-	if c.Source.test != nil {
-		return
-	}
-	c.Hidden = &Test{
+}
+
+// newHiddenTest returns the test of the hidden rows, not yet prepared.
+func (c *change) newHiddenTest() *Test {
+	rows := c.table.indexes(row.isHidden)
+	t := &Test{
 		IsHidden:    true,
+		Units:       table.Pick(c.Source.whole.Units, rows),
 		Version:     c.table.version(c.answer),
 		LastVersion: c.old.version(c.answer),
 		Columns:     input.NewNames(c.table.Names),
 		path:        c.Source.path,
-		file:        shared.pick(hiddenRows).clone(),
+		file:        c.Source.shared().pick(rows).clone(),
 		label:       c.answer,
 		drawn:       c.table.Drawn,
 	}
+	for _, i := range rows {
+		t.IDs = append(t.IDs, c.table.Rows[i].ID)
+	}
 	for _, name := range c.old.Targets {
 		if c.NewName(name) == c.answer {
-			c.Hidden.formerTarget = cmp.Or(c.FormerTarget, name)
+			t.formerTarget = cmp.Or(c.FormerTarget, name)
 		}
 	}
-	for _, r := range table.Pick(c.table.Rows, hiddenRows) {
-		c.Hidden.IDs = append(c.Hidden.IDs, r.ID)
-	}
-	c.Hidden.Units = table.Pick(whole.Units, hiddenRows)
-	c.Hidden.setOffered(t)
-	c.Impact.IsTrainedOnTest = t.isTrainedOnTest
+	return t
 }
 
 // orderRows sorts the indexes of the rows to hand out. Row order affects training, so the rows keep their earlier order

@@ -34,7 +34,8 @@ func (c *change) listRowsOfOthers() {
 		// The whole table says whether the two are related. In a part of it, matches could pass for chance.
 		whole := TrainingRows{cells: c.Source.cells, text: c.Source.all, IsSource: other.IsSameFile}
 		count := other.State.CountInTest(leaving, other.File)
-		if leaving.IsSource = other.State.CountHidden(whole) > 0; leaving.IsSource {
+		leaving.IsSource = other.State.CountHidden(whole) > 0
+		if leaving.IsSource {
 			count = max(count, other.State.CountHidden(leaving))
 		}
 		for _, known := range other.State.Tables {

@@ -14,8 +14,10 @@ import (
 // inTest reports for each row of the training table whether it is also in the test file, and so would leak a label. If
 // several rows equal a test row by coincidence, only the one that members are least likely to have seen is marked.
 func (s *Source) inTest(exposures []exposure) []bool {
-	numbered, testNumbered := s.cells, recordOf(s.test, s.test.counters())
-	rows, test := numbered.without(numbered.Counters...), testNumbered.without(testNumbered.Counters...)
+	numbered := s.cells
+	testNumbered := recordOf(s.test, s.test.counters())
+	rows := numbered.without(numbered.Counters...)
+	test := testNumbered.without(testNumbered.Counters...)
 	if s.whole.Units != nil || !haveEqualRows(rows, test) {
 		found, rest := s.findEqual(rows, test)
 		for _, row := range slices.Concat(similarRows(s.whole, rest)...) {
@@ -23,14 +25,16 @@ func (s *Source) inTest(exposures []exposure) []bool {
 		}
 		return found
 	}
-	found, rest := make([]bool, len(exposures)), s.test
+	found := make([]bool, len(exposures))
+	rest := s.test
 	if !haveEqualRows(numbered, testNumbered) { // the row numbers distinguish the equal rows
 		found, rest = s.findEqual(numbered, testNumbered)
 	}
 	// Withhold only one of the equal rows. If all rows with these features and this label were missing from the training
 	// table, that gap would reveal the test row's label.
 	for _, equal := range similarRows(s.whole, rest) {
-		if equal = slices.DeleteFunc(slices.Clone(equal), func(row int) bool { return found[row] }); len(equal) > 0 {
+		equal = slices.DeleteFunc(slices.Clone(equal), func(row int) bool { return found[row] })
+		if len(equal) > 0 {
 			found[slices.MinFunc(equal, func(a, b int) int { return cmp.Compare(exposures[a], exposures[b]) })] = true
 		}
 	}

@@ -23,7 +23,9 @@ func (t *Test) Prepare(own ml.Card) error {
 	if err := t.makeInputs(own); err != nil {
 		return err
 	}
-	t.Target, t.Labels, t.IsNumber = own.Target, own.Labels, own.Number != nil
+	t.Target = own.Target
+	t.Labels = own.Labels
+	t.IsNumber = own.Number != nil
 	t.HasImages = t.images != nil
 	if !t.IsHidden {
 		t.setVersion()
@@ -62,7 +64,8 @@ func (t *Test) makeInputs(own ml.Card) error {
 	total := len(t.file.rows)
 	if t.images == nil && total > 2*maxTested { // reading all would take much memory
 		indexes := rowmatch.Order(t.IDs)[:2*maxTested]
-		t.file, t.IDs = t.file.pick(indexes), table.Pick(t.IDs, indexes)
+		t.file = t.file.pick(indexes)
+		t.IDs = table.Pick(t.IDs, indexes)
 	}
 	text := t.file.originalText()
 	if t.Table != "" { // students were trained on the handed-out table, whose cells are normalised
@@ -81,7 +84,7 @@ func (t *Test) makeInputs(own ml.Card) error {
 	keys := t.hashInputs(all.Values, all.Truth)
 	indexes := slices.DeleteFunc(rowmatch.Order(keys), func(i int) bool {
 		_, isNumber := ml.ReadNumber(all.Truth[i])
-		return all.Truth[i] == "" || own.Number != nil && !isNumber
+		return all.Truth[i] == "" || (own.Number != nil && !isNumber)
 	})
 	t.Notes = slices.Concat(t.Notes, file.Notes, file.MissingNotes())
 	if len(indexes) > maxTested {
@@ -89,16 +92,26 @@ func (t *Test) makeInputs(own ml.Card) error {
 	}
 	indexes = indexes[:min(len(indexes), maxTested)]
 	t.Inputs, t.Answers = all.Pick(indexes)
-	t.IDs, t.inFile, t.file = table.Pick(t.IDs, indexes), table.Pick(t.file.rows, indexes), nil
-	t.Units, t.Hashes = table.Pick(t.Units, indexes), table.Pick(keys, indexes)
+	t.IDs = table.Pick(t.IDs, indexes)
+	t.inFile = table.Pick(t.file.rows, indexes)
+	t.file = nil
+	t.Units = table.Pick(t.Units, indexes)
+	t.Hashes = table.Pick(keys, indexes)
 	for _, key := range t.Hashes {
 		t.Order = table.Mix(t.Order + key)
 	}
-	if len(t.Answers) == 0 {
+	return checkAnswers(t.Answers, own)
+}
+
+// checkAnswers fails if a model with this card could get none of a test's answers right.
+func checkAnswers(answers []string, own ml.Card) error {
+	if len(answers) == 0 {
 		return fmt.Errorf("no test row has a usable target value. Put them in the column %s", own.Target)
 	}
-	if own.Number == nil && !slices.ContainsFunc(t.Answers, func(answer string) bool { return ml.MatchLabel(own.Labels, answer) >= 0 }) {
-		return fmt.Errorf("it has labels such as %.40q, but this node's classes are %s. Use the same class names in both files", t.Answers[0], phrase.Names(own.Labels))
+	isClass := func(answer string) bool { return ml.MatchLabel(own.Labels, answer) >= 0 }
+	if own.Number == nil && !slices.ContainsFunc(answers, isClass) {
+		const text = "it has labels such as %.40q, but this node's classes are %s. Use the same class names in both files"
+		return fmt.Errorf(text, answers[0], phrase.Names(own.Labels))
 	}
 	return nil
 }
@@ -114,7 +127,8 @@ func (t *Test) hashInputs(values []ml.Row, answers []string) (keys []uint64) {
 			continue
 		}
 		embedding := value[:len(value)-1] // omit the last cell, the file's path: it contains the label and changes if files move
-		keys, t.IDs = append(keys, rowmatch.PrintedHash(embedding)), append(t.IDs, rowmatch.PrintedHash(embedding, answers[i]))
+		keys = append(keys, rowmatch.PrintedHash(embedding))
+		t.IDs = append(t.IDs, rowmatch.PrintedHash(embedding, answers[i]))
 		t.cells.Rows = append(t.cells.Rows, row{ID: t.IDs[i]})
 		t.cells.Cells[0] = append(t.cells.Cells[0], uint32(keys[i]))
 		t.cells.Cells[1] = append(t.cells.Cells[1], uint32(table.Hash(0, answers[i])))

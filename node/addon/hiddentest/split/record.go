@@ -57,7 +57,8 @@ func (r *record) without(names ...string) *record {
 	out := &record{Rows: r.Rows}
 	for j, name := range r.Names {
 		if !slices.Contains(names, name) {
-			out.Names, out.Cells = append(out.Names, name), append(out.Cells, r.Cells[j])
+			out.Names = append(out.Names, name)
+			out.Cells = append(out.Cells, r.Cells[j])
 		}
 	}
 	return out
@@ -85,6 +86,9 @@ func (r *record) indexes(passes func(row) bool) (found []int) {
 func (r row) isHidden() bool    { return r.Side == hidden && !r.IsAbsent }
 func (r row) isHandedOut() bool { return r.Side == handedOut && !r.IsAbsent }
 func (r row) isWithheld() bool  { return r.Side == withheld && !r.IsAbsent }
+
+// staysBack reports whether the row is in the file, but not in the members' table.
+func (r row) staysBack() bool { return r.isHidden() || r.isWithheld() }
 
 // hashed returns r in the form that rowmatch compares. Group breaks ties among identical rows: if the new file has fewer
 // copies of a row, the handed-out copies are taken as deleted first, and the hidden ones last.
@@ -114,7 +118,13 @@ func equalRows(old, now *record, answer string) []int {
 // deleted rows and columns.
 func (m *matching) merged() *record {
 	old, now := m.old, m.now
-	out := &record{Names: slices.Clone(now.Names), Counters: now.Counters, Cells: slices.Clone(now.Cells), Rows: slices.Clone(now.Rows), Drawn: old.Drawn}
+	out := &record{
+		Names:    slices.Clone(now.Names),
+		Counters: now.Counters,
+		Cells:    slices.Clone(now.Cells),
+		Rows:     slices.Clone(now.Rows),
+		Drawn:    old.Drawn,
+	}
 	for i, from := range m.From {
 		if from >= 0 {
 			out.Rows[i] = old.Rows[from]
@@ -132,10 +142,13 @@ func (m *matching) merged() *record {
 	}
 	sources := slices.Concat(m.From, missing) // for each row of out, its index in old, or -1
 	for j, name := range old.Names {
-		k, first := m.InNew[j], len(now.Rows)
-		if k < 0 {
-			k, first = len(out.Names), 0
-			out.Names, out.Cells = append(out.Names, name), append(out.Cells, nil)
+		k := m.InNew[j]
+		first := len(now.Rows) // the first row that lacks this cell
+		if k < 0 {             // the column was deleted
+			k = len(out.Names)
+			first = 0
+			out.Names = append(out.Names, name)
+			out.Cells = append(out.Cells, nil)
 		}
 		out.Cells[k] = slices.Clip(out.Cells[k])
 		for _, source := range sources[first:] {

@@ -17,22 +17,30 @@ func (s State) WithTest(t *Test, isNew bool, now time.Time) State {
 	s.Tests = slices.Clone(s.Tests)
 	i, edits := s.findTest(t)
 	if len(edits) > 0 && !isNew {
-		t.Notes = append(t.Notes, fmt.Sprintf("the test file has changed: %s. %s", strings.Join(edits, ", "), scoresAfterEdit))
+		const text = "the test file has changed: %s. %s"
+		t.Notes = append(t.Notes, fmt.Sprintf(text, strings.Join(edits, ", "), scoresAfterEdit))
 	}
 	if i < 0 || isNew {
-		kept := SavedTest{Board: t.Board, Began: now.UTC()}
-		if slices.ContainsFunc(s.Tests, func(other SavedTest) bool { return other.Board == t.Board }) {
-			kept.Board = fmt.Sprintf("board-%x-%d.json", t.key, len(s.Tests)+1)
-		}
 		if s.Tests != nil {
-			t.Notes = append(t.Notes, `this is a new test set, so its leaderboard starts empty ("caucus marks" lists the earlier ones)`)
+			const text = `this is a new test set, so its leaderboard starts empty ("caucus marks" lists the earlier ones)`
+			t.Notes = append(t.Notes, text)
 		}
-		i, s.Tests = len(s.Tests), append(s.Tests, kept)
+		i = len(s.Tests)
+		s.Tests = append(s.Tests, SavedTest{Board: s.unusedBoard(t), Began: now.UTC()})
 	}
-	kept := &s.Tests[i]
-	kept.Key, kept.Source, kept.Target, kept.IsNumber, kept.Rows, kept.Cells = t.key, filepath.Base(t.path), t.Target, t.IsNumber, t.Len(), t.cells
-	kept.Answer, kept.AnswersLeft = t.answer, false
-	t.Board, kept.Note = kept.Board, t.Note()
+	t.Board = s.Tests[i].Board
+	s.Tests[i] = SavedTest{
+		Key:      t.key,
+		Board:    t.Board,
+		Source:   filepath.Base(t.path),
+		Target:   t.Target,
+		IsNumber: t.IsNumber,
+		Rows:     t.Len(),
+		Began:    s.Tests[i].Began,
+		Note:     t.Note(),
+		Cells:    t.cells,
+		Answer:   t.answer,
+	}
 	if s.HandsOut || t.cells == nil { // if members get a training table, Change has already checked it for test rows
 		return s
 	}
@@ -40,6 +48,14 @@ func (s State) WithTest(t *Test, isNew bool, now time.Time) State {
 		t.Notes = append(t.Notes, knownNote(known))
 	}
 	return s
+}
+
+// unusedBoard returns a name for t's leaderboard file that no saved test has.
+func (s State) unusedBoard(t *Test) string {
+	if slices.ContainsFunc(s.Tests, func(other SavedTest) bool { return other.Board == t.Board }) {
+		return fmt.Sprintf("board-%x-%d.json", t.key, len(s.Tests)+1)
+	}
+	return t.Board
 }
 
 // findTest returns the index of the saved test with the same rows as t, or -1. A test file still matches after sorting,
@@ -51,7 +67,8 @@ func (s State) findTest(t *Test) (index int, edits []string) {
 	found := -1
 	var closest *matching
 	for i, kept := range slices.Backward(s.Tests) {
-		isExact := kept.Key == t.key || kept.Key == keyBeforeRenaming || kept.Key == 0 && kept.Board == t.Board
+		hasOnlySameBoard := kept.Key == 0 && kept.Board == t.Board
+		isExact := kept.Key == t.key || kept.Key == keyBeforeRenaming || hasOnlySameBoard
 		m := kept.match(t)
 		if isExact {
 			found, closest = i, m
@@ -63,7 +80,8 @@ func (s State) findTest(t *Test) (index int, edits []string) {
 	}
 	if closest != nil {
 		edits = closest.countAllEdits(t.answer).phrases(t.IsNumber)
-		t.cells, t.key = closest.merged(), s.Tests[found].Key
+		t.cells = closest.merged()
+		t.key = s.Tests[found].Key
 		t.Columns = input.NewNames(t.cells.Names)
 		for k, row := range t.inFile {
 			t.IDs[k] = t.cells.Rows[row].ID
@@ -82,7 +100,8 @@ func (kept SavedTest) match(t *Test) *matching {
 	if !m.IsRelated() || 2*len(t.cells.Rows) < len(kept.Cells.Rows) {
 		return nil
 	}
-	if m.FindRows(t.answer, t.unused); slices.Contains(m.From, -1) {
+	m.FindRows(t.answer, t.unused)
+	if slices.Contains(m.From, -1) {
 		return nil
 	}
 	return m

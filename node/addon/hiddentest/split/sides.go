@@ -23,17 +23,22 @@ const (
 // findExposures works out for each row whether members may have seen it (c.exposures), and why it was withheld
 // (c.keptBack).
 func (c *change) findExposures() {
-	s, rows := c.State, len(c.From)
+	s := c.State
+	rows := len(c.From)
 	mayBeOut := c.MayBeEdited(c.answer, dataset.IsIDName, func(i int) bool { return s.wasSent(c.old.Rows[i]) })
 	mayBeKept := c.needConsent()
-	inEarlierTest, isLent := c.inEarlierTests(), rowmatch.SharesNames(c.HasLent, c.now.Names)
-	c.exposures, c.keptBack = slices.Repeat([]exposure{isNew}, rows), make([]reason, rows)
+	inEarlierTest := c.inEarlierTests()
+	isLent := rowmatch.SharesNames(c.HasLent, c.now.Names)
+	c.exposures = slices.Repeat([]exposure{isNew}, rows)
+	c.keptBack = make([]reason, rows)
 	for i, r := range c.table.Rows[:rows] {
 		switch {
 		case s.isKeptBack(r) && r.Side == hidden:
-			c.exposures[i], c.keptBack[i] = wasKeptBack, wasHidden
-		case s.isKeptBack(r) || c.From[i] < 0 && inEarlierTest[i]:
-			c.exposures[i], c.keptBack[i] = wasKeptBack, wasInTest
+			c.exposures[i] = wasKeptBack
+			c.keptBack[i] = wasHidden
+		case s.isKeptBack(r) || (c.From[i] < 0 && inEarlierTest[i]):
+			c.exposures[i] = wasKeptBack
+			c.keptBack[i] = wasInTest
 		case mayBeKept[i]:
 			c.keptBack[i] = mayBeEdited
 		}
@@ -48,26 +53,38 @@ func (c *change) findExposures() {
 func (c *change) inEarlierTests() []bool {
 	found := make([]bool, len(c.From))
 	for _, test := range c.State.Tests {
-		if test.Cells == nil || !slices.Contains(c.From, -1) {
+		if test.Cells == nil || !c.hasNewRows() {
 			continue
 		}
-		for i, inTest := range rowmatch.EqualOrEditedRows(test.Cells.hashed(), c.now.hashed(), c.answer, c.Source.unused()) {
+		from := rowmatch.EqualOrEditedRows(test.Cells.hashed(), c.now.hashed(), c.answer, c.Source.unused())
+		for i, inTest := range from {
 			found[i] = found[i] || inTest >= 0
 		}
 	}
 	return found
 }
 
+// chooseSides decides for each row whether it is handed out, hidden or withheld.
+func (c *change) chooseSides() error {
+	if c.Source.test != nil {
+		return c.withholdTest()
+	}
+	return c.hideRows()
+}
+
 // withholdTest marks each row as training data for members, or as withheld if it is also in the separate test file.
 func (c *change) withholdTest() error {
-	test, known := c.Source.test, 0
+	test := c.Source.test
+	known := 0
 	for _, i := range equalRows(c.table, recordOf(test, test.counters()), c.answer) {
 		if i >= 0 && c.State.wasSent(c.table.Rows[i]) {
 			known++
 		}
 	}
 	if 10*known > len(test.rows) && !c.isProvisional {
-		return fmt.Errorf("you have already handed out %d of the %d rows of %s, so members have their labels. Use a test set with other rows", known, len(test.rows), c.Source.testPath)
+		const text = "you have already handed out %d of the %d rows of %s, so members have their labels. " +
+			"Use a test set with other rows"
+		return fmt.Errorf(text, known, len(test.rows), c.Source.testPath)
 	}
 	c.table.endContest()
 	for i, isInTest := range c.Source.inTest(c.exposures) {
@@ -86,7 +103,8 @@ func (c *change) withholdTest() error {
 	}
 	c.Impact.KnownInTest = max(c.Impact.KnownInTest, known)
 	if c.table.indexes(row.isHandedOut) == nil {
-		return fmt.Errorf("all rows of %s are in the test set, so none is left to hand out. %w", c.Source.path, advice.RemoveTest)
+		const text = "all rows of %s are in the test set, so none is left to hand out. %w"
+		return fmt.Errorf(text, c.Source.path, advice.RemoveTest)
 	}
 	return nil
 }
@@ -96,12 +114,12 @@ func (c *change) withholdTest() error {
 func (c *change) hideRows() error {
 	hiddenRows := c.table.indexes(row.isHidden)
 	// A provisional test may be incomplete, and is then drawn again.
-	isUnwritten := c.isProvisional && (slices.Contains(c.From, -1) || len(hiddenRows) != len(c.table.Drawn))
+	isUnwritten := c.isProvisional && (c.hasNewRows() || len(hiddenRows) != len(c.table.Drawn))
 	if c.NewContest || isUnwritten || len(hiddenRows) < MinRows {
 		return c.begin()
 	}
 	c.Impact.Deleted = max(0, len(c.old.indexes(row.isHidden))-len(hiddenRows))
-	if !slices.Contains(c.From, -1) {
+	if !c.hasNewRows() {
 		return nil
 	}
 	units := c.units()
@@ -123,23 +141,28 @@ func (c *change) begin() error {
 	}
 	rows := draw(c.Source.shared().without(c.answer).keys(), units, c.exposures, dates)
 	if len(rows) < MinRows {
-		return fmt.Errorf("only %d of the %d rows can be held out, and a test set needs %d. Use a larger table, or a separate test set. %w",
-			len(rows), len(units), MinRows, advice.ChooseTestFile)
+		const text = "only %d of the %d rows can be held out, and a test set needs %d. " +
+			"Use a larger table, or a separate test set. %w"
+		return fmt.Errorf(text, len(rows), len(units), MinRows, advice.ChooseTestFile)
 	}
 	if c.table.Drawn != nil && !c.NewContest && !c.isProvisional {
-		c.Impact.EndsContest, c.Impact.IsLost = true, true
+		c.Impact.EndsContest = true
+		c.Impact.IsLost = true
 	}
 	c.table.endContest()
 	for i := range units {
 		c.table.Rows[i].Side = handedOut
 	}
 	for _, i := range rows {
-		r := &c.table.Rows[i]
-		r.Side, c.table.Drawn = hidden, append(c.table.Drawn, r.ID)
+		c.table.Rows[i].Side = hidden
+		c.table.Drawn = append(c.table.Drawn, c.table.Rows[i].ID)
 	}
 	key := testKey(c.table.Drawn, c.Source.whole.Target, c.Source.whole.Numbers != nil)
 	c.Impact.Resumes = !c.NewContest && slices.ContainsFunc(c.State.Tests, func(t SavedTest) bool { return t.Key == key })
 	exposures := rowmatch.Count(table.Pick(c.exposures, rows))
-	c.Impact.Drawn, c.Impact.Asked, c.Impact.Known, c.Impact.AreNewest = len(rows), exposures[wasKeptBack], exposures[mayBeHandedOut], hasNewest(dates, rows)
+	c.Impact.Drawn = len(rows)
+	c.Impact.Asked = exposures[wasKeptBack]
+	c.Impact.Known = exposures[mayBeHandedOut]
+	c.Impact.AreNewest = hasNewest(dates, rows)
 	return nil
 }

@@ -32,16 +32,24 @@ type Source struct {
 // ReadSource rereads the file at path, to get the columns that the parsed dataset, whole, left out. testPath may be empty.
 func ReadSource(path, sheetName string, whole *dataset.Dataset, testPath string) (*Source, error) {
 	if whole.InFile == nil {
-		return nil, fmt.Errorf("only tables can be handed out. Members can train on their own images, and be scored on yours. %w", advice.ChooseTestFolder)
+		const text = "only tables can be handed out. Members can train on their own images, and be scored on yours. %w"
+		return nil, fmt.Errorf(text, advice.ChooseTestFolder)
 	}
 	file, err := readTextTable(path, tablefile.Layout{Sheet: sheetName}, false)
 	if err != nil {
 		return nil, err
 	}
-	s := &Source{path: path, whole: whole, file: file, all: file.pick(whole.InFile), content: Digest(file.text(',')), testPath: testPath}
+	s := &Source{
+		path:      path,
+		sheetName: sheetName,
+		whole:     whole,
+		all:       file.pick(whole.InFile),
+		file:      file,
+		content:   Digest(file.text(',')),
+		testPath:  testPath,
+	}
 	s.all.header[slices.Index(file.names, whole.AnswerName)] = whole.AnswerName // the file may leave the target column unnamed
 	s.cells = recordOf(s.all, file.counters())
-	s.sheetName = sheetName
 	s.absPath, _ = filepath.Abs(path) // fails only without a working directory
 	if testPath == "" {
 		return s, nil

@@ -49,7 +49,7 @@ type SavedTest struct {
 	AnswersLeft bool   // the test's owner has agreed to give members the test's rows, including their labels
 }
 
-// IsEmpty reports whether the node has never had a hidden test, given a training table to members, or agreed to a
+// IsEmpty reports whether the node has never had a hidden test, given a training table to members, or agreed to an
 // ExportConfirmation.
 func (s State) IsEmpty() bool {
 	return s.Tables == nil && s.Tests == nil && s.Copies == nil && !s.HandsOut

@@ -78,7 +78,8 @@ func Unreadable(path string, err error) error {
 // the file. After a crash, Load keeps the temporary file only if the settings no longer match its name.
 func (s State) Commit(folder *state.Folder, settings []byte, keepSettings func() error) error {
 	dir := folder.Path(Dir)
-	path, staged := filepath.Join(dir, stateFile), filepath.Join(dir, Digest(settings)+stagedEnding)
+	path := filepath.Join(dir, stateFile)
+	staged := filepath.Join(dir, Digest(settings)+stagedEnding)
 	file := s.Encode()
 	if s.checksum == string(file[len(file)-digestLength:]) {
 		return keepSettings()
@@ -99,7 +100,9 @@ func (s State) Encode() []byte {
 	size := 0
 	s.replaceRecords(func(r *record) *record {
 		bare := *r
-		bare.Cells, cells, size = nil, append(cells, r.Cells...), size+4*len(r.Cells)*len(r.Rows)
+		bare.Cells = nil
+		cells = append(cells, r.Cells...)
+		size += 4 * len(r.Cells) * len(r.Rows)
 		return &bare
 	})
 	var value bytes.Buffer
@@ -122,7 +125,8 @@ func decode(file []byte) (s State, err error) {
 	s.replaceRecords(func(r *record) *record {
 		for range r.Names {
 			column := make([]uint32, len(r.Rows))
-			r.Cells, err = append(r.Cells, column), cmp.Or(err, binary.Read(rest, binary.LittleEndian, column))
+			err = cmp.Or(err, binary.Read(rest, binary.LittleEndian, column))
+			r.Cells = append(r.Cells, column)
 		}
 		return r
 	})
@@ -132,7 +136,8 @@ func decode(file []byte) (s State, err error) {
 // replaceRecords sets each record r in s.Tables and s.Tests to replace(r), in a fixed order. It does not affect copies of
 // s.
 func (s *State) replaceRecords(replace func(*record) *record) {
-	s.Tables, s.Tests = slices.Clone(s.Tables), slices.Clone(s.Tests)
+	s.Tables = slices.Clone(s.Tables)
+	s.Tests = slices.Clone(s.Tests)
 	for i, r := range s.Tables {
 		s.Tables[i] = replace(r)
 	}
@@ -155,7 +160,7 @@ func LastSent(folder *state.Folder) string {
 	return string(text)
 }
 
-// writeIn writes a file into this package's subdirectory of the node's state directory.
+// writeIn writes a file into Dir.
 func writeIn(folder *state.Folder, name string, content []byte) error {
 	_ = os.MkdirAll(folder.Path(Dir), 0o700) // ignore the error: Write then fails with a better message
 	return folder.Write(filepath.Join(Dir, name), content)

@@ -39,7 +39,8 @@ type Test struct {
 func OpenTest(ctx context.Context, path string, own ml.Card, drop []string, offered *HandOut) (t *Test, err error) {
 	t = &Test{path: path}
 	t.setOffered(offered)
-	switch isFolder := images.IsFolder(path) && tablefile.Parts(path) == nil; {
+	isFolder := images.IsFolder(path) && tablefile.Parts(path) == nil
+	switch {
 	case isFolder && !own.IsImageModel():
 		return nil, fmt.Errorf("%s is a folder, and this node predicts from a table. Use a file such as test.csv", path)
 	case own.IsImageModel():
@@ -65,7 +66,8 @@ func (t *Test) readFile(own ml.Card, drop []string, offered *HandOut) error {
 	}
 	t.cells = recordOf(file, file.counters())
 	t.Columns = input.NewNames(file.names)
-	t.IDs, t.file = t.cells.keys(), file.without(drop...)
+	t.IDs = t.cells.keys()
+	t.file = file.without(drop...)
 	for i, id := range t.IDs {
 		t.cells.Rows[i].ID = id
 	}
@@ -74,7 +76,9 @@ func (t *Test) readFile(own ml.Card, drop []string, offered *HandOut) error {
 		answer = ml.GuessTargetColumn(t.file.names)
 	}
 	if answer < 0 {
-		return fmt.Errorf("%s lacks the target column %s. Use a file that has it, or hand out your table (--hand-out), which holds out a test set", t.path, own.Target)
+		const text = "%s lacks the target column %s. " +
+			"Use a file that has it, or hand out your table (--hand-out), which holds out a test set"
+		return fmt.Errorf(text, t.path, own.Target)
 	}
 	t.answer = t.file.names[answer]
 	known := input.NamesOf(own.Columns)
@@ -82,11 +86,13 @@ func (t *Test) readFile(own ml.Card, drop []string, offered *HandOut) error {
 		return name == t.answer || known.Overlaps(input.NewNames([]string{name}))
 	})
 	others := slices.DeleteFunc(slices.Clone(t.unused), func(name string) bool {
-		return !slices.Contains(t.file.names, name) || offered != nil && ml.FindName(offered.Columns, name) >= 0
+		isHandedOut := offered != nil && ml.FindName(offered.Columns, name) >= 0
+		return isHandedOut || !slices.Contains(t.file.names, name)
 	})
 	if len(others) > 0 {
 		t.file = t.file.without(others...)
-		t.Notes = append(t.Notes, "these test columns are not sent to members, since your model does not use them: "+phrase.Names(others))
+		const text = "these test columns are not sent to members, since your model does not use them: "
+		t.Notes = append(t.Notes, text+phrase.Names(others))
 	}
 	return nil
 }
@@ -99,8 +105,10 @@ func (t *Test) setOffered(offered *HandOut) {
 	}
 	t.Table = offered.Digest
 	if offered.isTrainedOnTest {
-		t.warn("handing out was off for a while, so the teacher's model may have been trained on the test. Students could have got test labels from that model")
-		t.Notes = append(t.Notes, "your model may have been trained on test rows while handing out was off, and the leaderboard says so")
+		t.warn("handing out was off for a while, so the teacher's model may have been trained on the test. " +
+			"Students could have got test labels from that model")
+		const text = "your model may have been trained on test rows while handing out was off, and the leaderboard says so"
+		t.Notes = append(t.Notes, text)
 	}
 }
 
@@ -118,7 +126,9 @@ func (t *Test) readImages(ctx context.Context, path string, isFolder bool) (err 
 		return fmt.Errorf("this node classifies images, and %s has none. Use a folder with one subfolder per class", path)
 	}
 	names := []string{"picture", "label"}
-	t.file, t.label, t.answer = newTextTable(names, names), "label", "label"
+	t.file = newTextTable(names, names)
+	t.label = "label"
+	t.answer = "label"
 	for _, file := range files {
 		link, _ := images.Cell(ctx, file.Path, true) // ignore the error: a row without a link is left out
 		t.file.add(file.Path, file.Label)

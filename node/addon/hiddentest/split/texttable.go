@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"encoding/csv"
 	"fmt"
-	"io"
 	"os"
 	"slices"
 	"strings"
@@ -96,8 +95,9 @@ func readTextTable(path string, layout tablefile.Layout, keepOriginals bool) (*t
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	s, size := newTextTable(slices.Clone(r.Header()), r.Names()), 0
-	for cells, err := r.Next(); err != io.EOF; cells, err = r.Next() {
+	s := newTextTable(slices.Clone(r.Header()), r.Names())
+	size := 0
+	for cells, err := range r.All() {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", path, err)
 		}
@@ -109,7 +109,8 @@ func readTextTable(path string, layout tablefile.Layout, keepOriginals bool) (*t
 			}
 		}
 		if size > MaxBytes {
-			return nil, fmt.Errorf("%s is larger than %d MB as text, which is too much to send. Use its first %d rows", path, MaxBytes>>20, len(s.rows))
+			const text = "%s is larger than %d MB as text, which is too much to send. Use its first %d rows"
+			return nil, fmt.Errorf(text, path, MaxBytes>>20, len(s.rows))
 		}
 		s.add(cells...)
 	}
@@ -133,7 +134,8 @@ func readTest(path string) (*textTable, error) {
 // withPoint rewrites a number with a decimal point instead of a comma, and keeps its unit.
 func withPoint(form table.Form, cell string) string {
 	value := form.Read(cell)
-	switch _, isNumber := value.Number(); {
+	_, isNumber := value.Number()
+	switch {
 	case !isNumber:
 		return cell
 	case form.Percent:
@@ -185,7 +187,8 @@ func (s *textTable) pick(rows []int) *textTable {
 
 // clone returns a deep copy, so that the larger textTable that s was picked from can be freed.
 func (s *textTable) clone() *textTable {
-	out, cells := newTextTable(s.header, s.names), make([]string, len(s.columns))
+	out := newTextTable(s.header, s.names)
+	cells := make([]string, len(s.columns))
 	for i := range s.rows {
 		for j := range cells {
 			cells[j] = s.cell(i, j)
@@ -205,7 +208,9 @@ func (s *textTable) without(columns ...string) *textTable {
 	}
 	for j, name := range s.names {
 		if !isNamed[j] {
-			out.header, out.names, out.columns = append(out.header, s.header[j]), append(out.names, name), append(out.columns, s.columns[j])
+			out.header = append(out.header, s.header[j])
+			out.names = append(out.names, name)
+			out.columns = append(out.columns, s.columns[j])
 		}
 	}
 	return out

@@ -25,7 +25,8 @@ type TrainingRows struct {
 
 // NewTrainingRows hashes n rows with the named columns.
 func NewTrainingRows(names []string, n int, row func(int) ml.Row) TrainingRows {
-	s, cells := newTextTable(names, names), make([]string, len(names))
+	s := newTextTable(names, names)
+	cells := make([]string, len(names))
 	for i := range n {
 		values := row(i)
 		for j := range cells {
@@ -110,7 +111,8 @@ func (s State) CountInTest(rows TrainingRows, path string) int {
 }
 
 func (s State) countHiddenIn(known *record, now rowmatch.Version, isSource bool) int {
-	old, target := known.hashed(), ""
+	old := known.hashed()
+	target := ""
 	if n := len(known.Targets); n > 0 {
 		target = known.Targets[n-1]
 	}

@@ -39,7 +39,8 @@ func (h *history) switchTo(next task) {
 	var others []history
 	kept := map[bool]int{}
 	for _, old := range all {
-		if isOwn := old.Keeper == ""; old.task == next {
+		isOwn := old.Keeper == ""
+		if old.task == next {
 			*h = old
 		} else if len(old.Tries) > 0 && kept[isOwn] < maxOtherTasks {
 			kept[isOwn]++
@@ -67,7 +68,8 @@ func (h *history) use(submission api.Try) {
 	}
 	h.Tries = append(h.Tries, submission)
 	for len(h.Tries) > board.MaxSubmissions {
-		best, earlier := h.best(), h.Tries[:len(h.Tries)-1]
+		best := h.best()
+		earlier := h.Tries[:len(h.Tries)-1]
 		oldest := max(0, slices.IndexFunc(earlier, func(old api.Try) bool { return !slices.Contains(best, old.Number) }))
 		h.Tries = slices.Delete(h.Tries, oldest, oldest+1)
 	}
@@ -84,7 +86,9 @@ func (h *history) isOutdated(submission api.Try) bool {
 	if h.Keeper == "" && slices.ContainsFunc(h.current().Settings.Drop, wasUsed) {
 		return true
 	}
-	return submission.Table != h.current().Table || submission.Mark != nil && (submission.Mark.Test != h.Test || submission.Mark.IsOutdated)
+	mark := submission.Mark
+	hasOldMark := mark != nil && (mark.Test != h.Test || mark.IsOutdated)
+	return hasOldMark || submission.Table != h.current().Table
 }
 
 // score returns what a submission is judged by: the hidden test if the table was handed out, and else cross-validation.
@@ -142,7 +146,8 @@ func (h *history) list() []api.Try {
 		best = nil
 	}
 	for i, submission := range h.Tries {
-		submission.IsCurrent, submission.IsOutdated = i == len(h.Tries)-1, h.isOutdated(submission)
+		submission.IsCurrent = i == len(h.Tries)-1
+		submission.IsOutdated = h.isOutdated(submission)
 		submission.IsBest = slices.Contains(best, submission.Number)
 		submission.IsOnBoard = submission.Number == h.OnBoard && submission.Mark != nil
 		all = append(all, submission)

@@ -5,16 +5,15 @@ package tries
 import (
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/gin-gonic/gin"
 
+	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
@@ -26,7 +25,7 @@ import (
 	"caucus/node/team"
 )
 
-const triesFile = "tries.json"
+const triesFile state.File[history] = "tries.json"
 
 // Config describes the node's table and model.
 type Config struct {
@@ -66,10 +65,7 @@ func (s *submissions) begin(c Config, model ml.Model) {
 	if c.Taken != nil {
 		now.Keeper = c.Taken.Keeper
 	}
-	text, _ := os.ReadFile(s.team.Folder.Path(triesFile)) // a missing or damaged file begins an empty history
-	if json.Unmarshal(text, &s.history) != nil {
-		s.history = history{}
-	}
+	s.history = triesFile.LoadOrZero(s.team.Folder)
 	s.history.switchTo(now)
 	s.history.use(c.submissionOf(model))
 	s.team.Go(func(ctx context.Context) {
@@ -133,7 +129,9 @@ func (s *submissions) fetchScore(ctx context.Context, organiser *team.Member) er
 		return err
 	}
 	s.mu.Lock()
-	s.history.current().Mark, s.history.Test, s.scoredBy = score, score.Test, organiser
+	s.history.current().Mark = score
+	s.history.Test = score.Test
+	s.scoredBy = organiser
 	s.history.OnBoard = s.history.current().Number
 	s.mu.Unlock()
 	s.save()
@@ -143,11 +141,7 @@ func (s *submissions) fetchScore(ctx context.Context, organiser *team.Member) er
 func (s *submissions) save() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	text, err := json.Marshal(s.history)
-	if err == nil {
-		err = s.team.Folder.WriteOrRetry(triesFile, text)
-	}
-	if err != nil {
+	if err := triesFile.SaveOrRetry(s.team.Folder, s.history); err != nil {
 		s.team.Log.Warn("saving your submissions failed", "error", err)
 	}
 }
