@@ -15,7 +15,6 @@ import (
 	"encoding/json"
 	"hash/crc32"
 	"maps"
-	"os"
 	"reflect"
 	"slices"
 	"sync"
@@ -23,6 +22,7 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
@@ -37,7 +37,7 @@ import (
 )
 
 // resultsFile, in the state directory, has the last evaluation's results. After a restart they apply until the next one ends.
-const resultsFile = "worth.json"
+const resultsFile state.File[results] = "worth.json"
 
 // Config says which rows the team is evaluated on, and what may be sent to teammates.
 type Config struct {
@@ -108,7 +108,13 @@ func (r results) forNewModel(self identity.ID, target string) results {
 // Start examines the team whenever its models or the labelled rows change. Call it before the cluster starts.
 func Start(t *team.Team, c Config) *Evaluator {
 	self := t.CurrentView().Self
-	e := &Evaluator{Config: c, team: t, initialCard: self.Model.Card(), groups: self.Groups, refits: map[ml.BuiltIn]train.OutOfFold{}}
+	e := &Evaluator{
+		Config:      c,
+		team:        t,
+		initialCard: self.Model.Card(),
+		groups:      self.Groups,
+		refits:      map[ml.BuiltIn]train.OutOfFold{},
+	}
 	if e.groups != nil {
 		e.groupColumns = e.groups.ColumnsOf(e.initialCard)
 	}
@@ -120,7 +126,10 @@ func Start(t *team.Team, c Config) *Evaluator {
 	e.rechecks.labelled = t.CurrentView().Labelled
 	e.rechecks.lastInUse.Store(time.Now().Unix())
 	var again atomic.Bool
-	timer := time.AfterFunc(time.Hour, func() { again.Store(true); t.Changed() })
+	timer := time.AfterFunc(time.Hour, func() {
+		again.Store(true)
+		t.Changed()
+	})
 	timer.Stop()
 	var evaluated uint64
 	t.Watch(func(ctx context.Context, v *team.View) {
@@ -128,7 +137,8 @@ func Start(t *team.Team, c Config) *Evaluator {
 		if !again.Swap(false) && !isRecheckDue && v.Fingerprint == evaluated {
 			return
 		}
-		if v = e.debounce(ctx, v); ctx.Err() != nil {
+		v = e.debounce(ctx, v)
+		if ctx.Err() != nil {
 			return
 		}
 		e.rechecks.schedule(v, &e.votes)
@@ -208,16 +218,21 @@ func (e *Evaluator) evaluateOnce(ctx context.Context, v *team.View) {
 	}
 	// Votes are missing only for a while if the teammates are offline, or if this node is still cross-validating on a table
 	// that they share. Keep the old learned weights meanwhile.
-	if v.AllTeammatesAway() || v.Self.IsCrossValidating() && v.SharesTable() {
+	awaitsOwnFolds := v.Self.IsCrossValidating() && v.SharesTable()
+	if v.AllTeammatesAway() || awaitsOwnFolds {
 		r.UseWeights(r.KeepWeights(v.Learned.Of))
 	}
 	e.last.Store(r)
 	e.lastScores = r.LastScores
-	weights := team.Weights{Weights: r.Weights, Fingerprint: v.Fingerprint}
-	e.team.Update(func(f *team.Facts) { f.Learned, f.OwnValidation, f.Weights = r.Learned, r.Own, weights })
+	e.team.Update(func(f *team.Facts) {
+		f.Learned = r.Learned
+		f.OwnValidation = r.Own
+		f.Weights = team.Weights{Weights: r.Weights, Fingerprint: v.Fingerprint}
+	})
 	e.runs.Add(1)
 	e.updateResults(func(kept *results) {
-		if kept.Learned = r.Learned; !r.Own.NoTeamVotes {
+		kept.Learned = r.Learned
+		if !r.Own.NoTeamVotes {
 			kept.OwnValidation = r.Own
 		}
 	})
@@ -230,29 +245,33 @@ func (e *Evaluator) evaluateOnce(ctx context.Context, v *team.View) {
 func (e *Evaluator) load() {
 	// The constant "verdict" is hashed too, so that a stored file without verdicts doesn't match.
 	card, _ := json.Marshal([]any{e.initialCard, e.For, "verdict"})
-	text, _ := os.ReadFile(e.team.Folder.Path(resultsFile)) // ignore the error: the first run has no file
+	checksum := crc32.ChecksumIEEE(card)
 	target := ml.ColumnKey(e.initialCard.Target)
 	columns := e.ownColumns(e.initialCard)
 	isGone := func(name string) bool { return !columns.Has(name) }
+	e.results = resultsFile.LoadOrZero(e.team.Folder)
 	// A column may have been dropped because it leaks the target, so no score that was measured with it remains valid.
-	if json.Unmarshal(text, &e.results) != nil || slices.ContainsFunc(e.results.Columns, isGone) {
+	if slices.ContainsFunc(e.results.Columns, isGone) {
 		e.results = results{}
-	} else if e.results.Card != crc32.ChecksumIEEE(card) {
+	} else if e.results.Card != checksum {
 		e.results = e.results.forNewModel(e.team.CurrentView().Self.ID, target)
 	}
-	e.results.Card = crc32.ChecksumIEEE(card)
+	e.results.Card = checksum
 	e.results.Target = target
 	e.results.Columns = columns.List
 	none := validation.Run(validation.Evidence{View: e.team.CurrentView()})
 	e.last.Store(none)
 	e.team.Update(func(f *team.Facts) {
-		f.Learned, f.OwnValidation, f.Weights, f.For = none.Learned, e.results.OwnValidation, team.Weights{Weights: none.Weights}, e.For
+		f.For = e.For
+		f.Weights = team.Weights{Weights: none.Weights}
+		f.Learned = none.Learned
 		if e.results.Learned.Of != nil {
 			f.Learned = e.results.Learned
 		}
 		f.Learned.Muted = e.results.Learned.Muted
 		f.Learned.Verdicts = e.results.Learned.Verdicts
-		f.OwnValidation.Fingerprint = 1 // matches no view, so the validation runs again
+		f.OwnValidation = e.results.OwnValidation
+		f.OwnValidation.Fingerprint = team.Stale
 	})
 }
 
@@ -267,7 +286,7 @@ func (e *Evaluator) updateResults(change func(*results)) {
 	})
 	maps.DeleteFunc(e.results.Swaps, func(id identity.ID, _ validation.FileSwap) bool { return !e.team.IsKnownMember(id) })
 	if text, _ := json.Marshal(e.results); !slices.Equal(text, before) {
-		if err := e.team.Folder.WriteOrRetry(resultsFile, text); err != nil {
+		if err := e.team.Folder.WriteOrRetry(string(resultsFile), text); err != nil {
 			e.team.Log.Warn("cannot save the evaluation; it will be repeated", "error", err)
 		}
 	}
@@ -276,7 +295,8 @@ func (e *Evaluator) updateResults(change func(*results)) {
 // IsReady reports whether v has been evaluated, and no member's model card or out-of-fold predictions are still to come.
 func (e *Evaluator) IsReady(v *team.View) bool {
 	isAwaited := func(m *team.Member) bool { return m.CardPending }
-	return e.last.Load().View.Fingerprint == v.Fingerprint && v.Measured && !v.AnyIsCrossValidating() && !slices.ContainsFunc(v.Voters, isAwaited)
+	isEvaluated := e.last.Load().View.Fingerprint == v.Fingerprint && v.Measured
+	return isEvaluated && !v.AnyIsCrossValidating() && !slices.ContainsFunc(v.Voters, isAwaited)
 }
 
 // Runs returns how many validations have ended.
@@ -286,7 +306,8 @@ func (e *Evaluator) Runs() int64 { return e.runs.Load() }
 func (e *Evaluator) Leaderboard(o consensus.Options) *api.Evaluation {
 	r := *e.last.Load()
 	var notes note.List
-	switch thresholds, err := o.Threshold.For(r.View.Labels); {
+	thresholds, err := o.Threshold.For(r.View.Labels)
+	switch {
 	case err != nil:
 		notes = append(notes, note.IgnoredThreshold.With("reason", err.Error()))
 	case thresholds != nil && r.Test != nil:

@@ -39,8 +39,10 @@ type HiddenTest interface {
 
 // gatherEvidence collects the votes on all rows with known targets: this node's table, labelled rows and hidden test.
 func (e *Evaluator) gatherEvidence(ctx context.Context, v *team.View) (ev validation.Evidence) {
+	ev.View = v
 	e.mu.Lock()
-	ev.View, ev.FileResults, ev.FileSwaps = v, maps.Clone(e.results.Tests), maps.Clone(e.results.Swaps)
+	ev.FileResults = maps.Clone(e.results.Tests)
+	ev.FileSwaps = maps.Clone(e.results.Swaps)
 	e.mu.Unlock()
 	ev.SendsRows = e.Sending.IsOn
 	ev.LastScores = e.lastScores
@@ -82,9 +84,11 @@ func (e *Evaluator) onLabelled(ctx context.Context, ev *validation.Evidence) {
 	mine, others := e.Labelled()
 	labelled := slices.Concat(others, mine)
 	var q collect.Query
-	features, answers := make([]api.Features, len(labelled)), make([]string, len(labelled))
+	features := make([]api.Features, len(labelled))
+	answers := make([]string, len(labelled))
 	for k, row := range labelled {
-		features[k].ByName, answers[k] = row.Features, row.Label
+		features[k].ByName = row.Features
+		answers[k] = row.Label
 		if v.Self.Number != nil { // a row may have been labelled 0.12 for 12%
 			answers[k] = v.Self.Label(row.Label)
 		}
@@ -191,12 +195,15 @@ func (e *Evaluator) sentRows(ev *validation.Evidence, finder *heldout.Finder, as
 	if asked.Len() == 0 {
 		return nil
 	}
-	v, found := ev.View, finder.Find(ev.View.Similarity().RowsFor(0, asked), answers)
-	evaluated, filled := map[int][]vote.Ballot{}, asked.Filled()
+	v := ev.View
+	found := finder.Find(v.Similarity().RowsFor(0, asked), answers)
+	filled := asked.Filled()
+	evaluated := map[int][]vote.Ballot{}
 	for _, row := range ev.Table {
 		evaluated[row.TableRow] = row.Votes
 	}
-	isOwnRow, anyFound := make([]bool, len(found)), slices.Max(found) >= 0
+	isOwnRow := make([]bool, len(found))
+	anyFound := slices.Max(found) >= 0
 	given := e.givenColumns(asked)
 	own := e.ownColumns(v.Self.Card.Card)
 	for j, m := range v.Voters {
@@ -236,7 +243,8 @@ func (e *Evaluator) newRows(v *team.View, asked input.Rows, answers []string, in
 	all := make([]validation.Row, len(votes))
 	for k, location := range v.Similarity().Locate(asked, groups) {
 		all[k] = validation.NewRow(v, answers[k], votes[k], location)
-		all[k].Index, all[k].TableRow = k, inTable[k]
+		all[k].Index = k
+		all[k].TableRow = inTable[k]
 		if asked.FromFile {
 			all[k].OwnRowScore = v.OwnValidation.Fading.OwnRowScore(location) * v.Similarity().Within(asked, k)
 			all[k].Foreignness = location.Foreignness()

@@ -35,12 +35,15 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 	if err != nil {
 		return nil, err
 	}
-	o.WaitAll, o.OutOfFold = true, true
+	o.WaitAll = true
+	o.OutOfFold = true
 	result := e.resultFor(v)
 	result.Thresholds, _ = o.Threshold.For(v.Labels) // a round has the error as a note
-	board, finder, isOwn := result.NewLeaderboardBuilder(o.Method, o.For), &heldout.Finder{}, v.Schema == v.Self.Profile
+	isOwn := v.Schema == v.Self.Profile              // false for a saved ensemble (team.Packed), which has no training table to search
+	board := result.NewLeaderboardBuilder(o.Method, o.For)
 	board.IsPack = !isOwn
-	if isOwn { // false if the model is a saved ensemble (team.Packed), which has no training table to search
+	finder := &heldout.Finder{}
+	if isOwn {
 		finder = e.HeldOut.NewFinder()
 	}
 	persons := personGroups{table: e.Table, numbers: map[string]int{}}
@@ -54,11 +57,13 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 		if err != nil {
 			return nil, err
 		}
-		r, votes := consensus.Ask(ctx, v, part.Rows, o), make([][]vote.Ballot, part.Len())
+		r := consensus.Ask(ctx, v, part.Rows, o)
+		votes := make([][]vote.Ballot, part.Len())
 		for k := range votes {
 			votes[k] = r.Votes(k)
 		}
-		if missing = cmp.Or(missing, reply.NonVoters(r)); answered == 0 {
+		missing = cmp.Or(missing, reply.NonVoters(r))
+		if answered == 0 {
 			notes = wording.Notes(r, r.Count(0))
 			lacking = scoredWithout(v, part.Rows, votes)
 		}
@@ -77,7 +82,8 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 		total += len(more)
 		unreadable += part.Unreadable
 		more = slices.DeleteFunc(more, func(row validation.Row) bool { return row.Target == "" })
-		waiting, answered = append(waiting, more...), answered+len(more)
+		waiting = append(waiting, more...)
+		answered += len(more)
 	}
 	if answered == 0 {
 		return nil, errors.New("the table has no labelled row: its target column is empty")
@@ -94,7 +100,8 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 	evaluation := board.OfFile(answered, o.Here, found...)
 	evaluation.AddNotes(append(note.Warnings(file.Notes...), notes...)...)
 	evaluation.Findings = append(evaluation.Findings, api.NewFindings(lacking...)...)
-	if isOwn && !o.Here && slices.ContainsFunc(v.Voters[1:], func(m *team.Member) bool { return m.CanVote() && m.Online }) {
+	wasAsked := func(m *team.Member) bool { return m.CanVote() && m.Online }
+	if isOwn && !o.Here && slices.ContainsFunc(v.Voters[1:], wasAsked) {
 		sent := note.RowsSent.With()
 		evaluation.About = strings.TrimSpace(evaluation.About + " " + sent.Text)
 		evaluation.Findings = append(evaluation.Findings, api.NewFindings(sent)...)
@@ -104,7 +111,8 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 
 // isMostlyLabelled reports whether over half of a chunk's rows are labelled rows too. Each of these matches only once.
 func (e *Evaluator) isMostlyLabelled(part *input.Chunk) bool {
-	unmatched, matches := map[uint64]int{}, 0
+	unmatched := map[uint64]int{}
+	matches := 0
 	for _, row := range slices.Concat(e.Labelled()) {
 		unmatched[collect.Hash(row.Features)]++
 	}
@@ -136,13 +144,16 @@ func scoredWithout(v *team.View, rows input.Rows, votes [][]vote.Ballot) (found 
 func (e *Evaluator) resultFor(v *team.View) *validation.Result {
 	r := *e.last.Load()
 	isSame := func(a, b *team.Member) bool { return a.ID == b.ID }
-	if r.View.Fingerprint != v.Fingerprint || !slices.EqualFunc(r.View.Voters, v.Voters, isSame) || !slices.Equal(r.View.Labels, v.Labels) {
+	hasSameVoters := slices.EqualFunc(r.View.Voters, v.Voters, isSame)
+	if r.View.Fingerprint != v.Fingerprint || !hasSameVoters || !slices.Equal(r.View.Labels, v.Labels) {
 		r = *validation.Run(validation.Evidence{View: v})
 	}
 	if e.Table != nil && v.Schema == v.Self.Profile {
 		r.TableRows = e.Table.Len()
 	}
-	r.View, r.Learned, r.Own = v, v.Learned, v.OwnValidation
+	r.View = v
+	r.Learned = v.Learned
+	r.Own = v.OwnValidation
 	return &r
 }
 
@@ -156,7 +167,8 @@ func (e *Evaluator) addFile(ctx context.Context, board *validation.LeaderboardBu
 	e.updateResults(func(kept *results) {
 		tests := map[identity.ID]validation.FileResult{}
 		maps.Copy(tests, kept.Tests)
-		if maps.Copy(tests, settled); !maps.Equal(tests, kept.Tests) {
+		maps.Copy(tests, settled)
+		if !maps.Equal(tests, kept.Tests) {
 			kept.Tests = tests
 			e.team.AddEvidence()
 		}

@@ -93,7 +93,8 @@ func (e *Evaluator) onMeans(ctx context.Context, v *team.View, needs map[*team.M
 		}
 		return nil
 	}
-	if e.groups == nil || !slices.ContainsFunc(v.Voters, func(m *team.Member) bool { return needs[m] && answerers(m) != nil }) {
+	canBeAsked := func(m *team.Member) bool { return needs[m] && answerers(m) != nil }
+	if e.groups == nil || !slices.ContainsFunc(v.Voters, canBeAsked) {
 		return nil, nil
 	}
 	model, _ := v.Self.Model.(ml.BuiltIn)
@@ -106,7 +107,8 @@ func (e *Evaluator) onMeans(ctx context.Context, v *team.View, needs map[*team.M
 	for _, mean := range q.Values {
 		q.Keys = append(q.Keys, collect.Hash(mean))
 	}
-	byGroup, at := e.votes.Ask(team.WithContentKind(ctx, api.SentMadeUp), v, q), map[int]int{}
+	byGroup := e.votes.Ask(team.WithContentKind(ctx, api.SentMadeUp), v, q)
+	at := map[int]int{} // by table row, its index in unseen
 	for k, row := range unseen.Rows {
 		at[row] = k
 	}
@@ -176,7 +178,8 @@ func (e *Evaluator) ownRows(v *team.View, asked input.Rows, inTable []int, votes
 // train.Auto, or was not fitted on this table (a loaded model file, say). Otherwise it returns nil, for which outOfFold
 // trains a new train.Auto model.
 func (e *Evaluator) baselineModel(v *team.View) ml.BuiltIn {
-	if model, ok := v.Self.Model.(ml.BuiltIn); ok && (model.Card().Kind == train.Auto || !train.IsFittedOn(model, e.Table)) {
+	model, ok := v.Self.Model.(ml.BuiltIn)
+	if ok && (model.Card().Kind == train.Auto || !train.IsFittedOn(model, e.Table)) {
 		return model
 	}
 	return nil
@@ -231,7 +234,9 @@ func (e *Evaluator) ownBallot(v *team.View, p ml.Prediction) (own vote.Ballot, e
 		}
 		own, err = vote.New(p.Label, p.Probabilities, 0, indexes, len(v.Labels))
 	}
-	own.Unseen, own.TableID, own.PoolID = v.Self.Unseen, v.Self.TableID, v.Self.PoolID
+	own.Unseen = v.Self.Unseen
+	own.TableID = v.Self.TableID
+	own.PoolID = v.Self.PoolID
 	return own, err
 }
 

@@ -30,7 +30,7 @@ type LeakCheck struct {
 	Leak   string `json:"leak,omitempty"`   // LeakColumn or LeakFrozen; if set, the model has no out-of-fold predictions
 	Cells  string `json:"cells,omitempty"`  // hash of the columns that the model relies on
 
-	// FailsSelfCheck means that the model fails on its own training rows, as if its scaler were missing.
+	// IsUnfit means that the model fails on its own training rows, as if its scaler were missing.
 	IsUnfit bool `json:"unfit,omitempty"`
 
 	// Loss is the error rate or MAE of the out-of-fold predictions if Passed, with two digits. A stored card may lack it.
@@ -50,7 +50,10 @@ const (
 
 // SetCheckedFolds is like SetFolds, and publishes a notebook's leakage check in the same update of the card.
 func (t *Team) SetCheckedFolds(folds string, check LeakCheck) {
-	t.changeCard(func(p *Profile) { p.Folds, p.LeakCheck = folds, check })
+	t.changeCard(func(p *Profile) {
+		p.Folds = folds
+		p.LeakCheck = check
+	})
 }
 
 // SetCalibration publishes the calibration of this node's external model.
@@ -113,10 +116,12 @@ func (t *Team) renewDigests() {
 	}
 	self := t.Folder.Key().ID()
 	token, _ := t.Folder.Token()
-	old, cells, order := t.facts.Cards[self], token.Digest(t.table.Cells), ""
+	old := t.facts.Cards[self]
+	cells := token.Digest(t.table.Cells)
 	if old.Digest == cells {
 		return
 	}
+	order := ""
 	if t.table.Order != nil {
 		order = token.Digest(t.table.Order)
 	}
@@ -173,5 +178,6 @@ func (v *View) SharesTable() bool {
 // awaitsFolds reports whether a voter with this node's table is still cross-validating, so that the vote weights will
 // change.
 func (v *View) awaitsFolds() bool {
-	return v.SharesTable() && slices.ContainsFunc(v.Voters, func(m *Member) bool { return m.IsCrossValidating() && m.Match >= SameOrder })
+	isAwaited := func(m *Member) bool { return m.IsCrossValidating() && m.Match >= SameOrder }
+	return v.SharesTable() && slices.ContainsFunc(v.Voters, isAwaited)
 }

@@ -81,6 +81,9 @@ type OwnValidation struct {
 	Fingerprint    uint64                           `json:"-"`                  // View.Fingerprint at the test; 0 if it had no rows
 }
 
+// Stale is an OwnValidation.Fingerprint that matches no view, so the validation runs again.
+const Stale = 1
+
 // Credit is a model's score on a member's training rows. Their answers are known, so nobody has to label rows for it.
 type Credit struct {
 	Right []float64 `json:"right"` // score from 0 to 1 in each cluster of the member's training rows
