@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"caucus/internal/clock"
 	"caucus/node/queue"
 )
 
@@ -146,10 +147,5 @@ func sleep(ctx context.Context, wait time.Duration) bool {
 	if wait >= time.Until(queue.Deadline(ctx)) {
 		return false
 	}
-	select {
-	case <-time.After(wait):
-		return true
-	case <-ctx.Done():
-		return false
-	}
+	return clock.Sleep(ctx, wait)
 }
