@@ -22,6 +22,7 @@ var layers = [][]string{
 	{"node/model/upstream/wire"},
 	{"node/model/upstream/contract"}, // the executor knows nothing of detection
 	{"node/model/upstream/sniff", "node/model/upstream/formats", "node/model/upstream/ordering"},
+	{"node/model/upstream/detect"},
 	{"node/model"},
 	{"node/vote"},
 	{"node/team"},

@@ -42,7 +42,7 @@ type answer struct {
 
 // IsLocalNode reports whether the app is a Caucus node with a model on this machine.
 func (a *App) IsLocalNode() bool {
-	return a.server != nil && a.server.IsCaucus() && a.server.Card().Asks == ""
+	return a.server != nil && a.server.Detected().IsCaucus() && a.server.Card().Asks == ""
 }
 
 // Reads names the part of the replies that is the prediction, or returns "". The app must have voted.
@@ -53,7 +53,7 @@ func (p *Poll) Warnings(a *App) (warnings []string) {
 	if a.Voted > 0 {
 		warnings = slices.DeleteFunc(a.server.Notes(), func(note string) bool { return a.Err != nil && note == a.Err.Error() })
 	}
-	if a.Voted > 0 && p.GuessedOrder != "" && a.server.IsPositional() {
+	if a.Voted > 0 && p.GuessedOrder != "" && a.server.Detected().IsPositional() {
 		warnings = append(warnings, "it gets the values by position, "+string(p.GuessedOrder)+". "+
 			"Confirm or change that order with --feature-names")
 	}

@@ -28,7 +28,7 @@ func (a *App) findOtherClass(ctx context.Context, p *Poll, given input.Rows, ans
 		}
 		return reply.Label != "" && contract.LabelIndex(p.Task.Labels, reply.Label) < 0
 	}
-	for _, reply := range wholeNumbers(a.classless.ProbePredictions()) {
+	for _, reply := range wholeNumbers(a.classless.Detected().ProbePredictions()) {
 		if isOther(reply) {
 			return reply.Label
 		}

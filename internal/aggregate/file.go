@@ -235,7 +235,7 @@ func (f *File) Notes() (notes []string) {
 	if f.ties > 0 {
 		notes = append(notes, "the vote is a tie on "+ml.CountRows(f.ties))
 	}
-	needsClasses := func(a *App) bool { return a.Voted > 0 && a.server.ClassNote() != "" }
+	needsClasses := func(a *App) bool { return a.Voted > 0 && a.server.Detected().ClassNote() != "" }
 	if f.guessesClasses && slices.ContainsFunc(f.Apps, needsClasses) {
 		const text = "the classes are those in the file, in this order: %s. " +
 			"If the apps have more, or number them differently, list them with --label-names"

@@ -20,6 +20,7 @@ import (
 	"caucus/ml"
 	"caucus/node/api/shell"
 	"caucus/node/model/upstream"
+	"caucus/node/model/upstream/detect"
 	"caucus/node/model/upstream/sniff"
 )
 
@@ -83,11 +84,11 @@ func appOptions(m loader.Spec) (upstream.Options, error) {
 }
 
 // inspect opens a model server as a node would, and tests it.
-func inspect(ctx context.Context, m loader.Spec, o upstream.Options) (*upstream.Server, upstream.Report, error) {
+func inspect(ctx context.Context, m loader.Spec, o upstream.Options) (*upstream.Server, detect.Report, error) {
 	o.Reply = m.Contract()
 	server, err := upstream.Open(ctx, m.Upstream, o)
 	if err != nil {
-		return nil, upstream.Report{}, err
+		return nil, detect.Report{}, err
 	}
 	if !server.Card().HasTarget() {
 		server = server.WithNames(loader.DefaultTask(m))
@@ -101,7 +102,8 @@ func probe(ctx context.Context, m loader.Spec) error {
 		return err
 	}
 	say("Sending test rows ...")
-	ctx = upstream.ForInspection(upstream.WaitOutRateLimits(ctx, say))
+	ctx = upstream.WaitOutRateLimits(ctx, say)
+	options.Inspection = detect.NewInspection()
 	server, report, err := inspect(ctx, m, options)
 	if err != nil {
 		return err
@@ -135,7 +137,7 @@ func probe(ctx context.Context, m loader.Spec) error {
 }
 
 // conclude says how the replies are read, and prints the command. toDo is what the owner must fill in first, or "".
-func conclude(server *upstream.Server, report upstream.Report, m loader.Spec, toDo string) error {
+func conclude(server *upstream.Server, report detect.Report, m loader.Spec, toDo string) error {
 	if report.Err != nil && toDo == "" {
 		return probeError(report, server.Card(), m)
 	}
@@ -158,7 +160,7 @@ func conclude(server *upstream.Server, report upstream.Report, m loader.Spec, to
 }
 
 // offerChoice prints a command for each prediction in a reply.
-func offerChoice(r upstream.Report, card ml.Card, m settings.Settings) error {
+func offerChoice(r detect.Report, card ml.Card, m settings.Settings) error {
 	const maxShown = 12
 	command, err := serveLine(m)
 	if err != nil {
@@ -175,7 +177,7 @@ func offerChoice(r upstream.Report, card ml.Card, m settings.Settings) error {
 
 // addBetterOrders adds the flags that the server's warnings propose to given, and reports whether there are any.
 func addBetterOrders(given *settings.Settings, server *upstream.Server) bool {
-	features, classes := server.BetterOrders()
+	features, classes := server.Detected().BetterOrders()
 	if features != nil {
 		given.FeatureNames = strings.Split(shell.Columns(features), ",")
 		*given = given.Stating(settings.FromFlag, settings.FeatureNames)

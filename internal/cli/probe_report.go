@@ -14,12 +14,13 @@ import (
 	"caucus/ml"
 	"caucus/node/model/upstream"
 	"caucus/node/model/upstream/contract"
+	"caucus/node/model/upstream/detect"
 	"caucus/node/model/upstream/sniff"
 	"caucus/node/note"
 )
 
 // probeError adds the likely cause to the reason why an app does not vote.
-func probeError(r upstream.Report, card ml.Card, m loader.Spec) error {
+func probeError(r detect.Report, card ml.Card, m loader.Spec) error {
 	fmt.Println()
 	showNotes(r.Warnings)
 	needsSelector := r.IsPage && r.Status == http.StatusOK && m.Reply == ""
@@ -66,7 +67,7 @@ func printSection(title string, lines ...string) {
 	}
 }
 
-func printExchange(r upstream.Report) {
+func printExchange(r detect.Report) {
 	if r.Status == 0 {
 		return
 	}
@@ -123,7 +124,7 @@ func lossText(loss float64, card ml.Card) string {
 	return "accuracy " + percent(1-loss)
 }
 
-func printReading(server *upstream.Server, r upstream.Report) {
+func printReading(server *upstream.Server, r detect.Report) {
 	card, prediction := server.Card(), r.Answer.Label
 	if card.Number != nil {
 		prediction = ml.Number(r.Vote.Number).String()

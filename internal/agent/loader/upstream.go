@@ -120,14 +120,14 @@ func (l Loader) ShowGuesses(server *upstream.Server, m Spec) {
 			l.Show(note.Notice("%s", guess))
 		}
 	}
-	if pairing := server.Pairing(); !slices.Contains(server.Notes(), pairing) {
+	if pairing := server.Detected().Pairing(); !slices.Contains(server.Notes(), pairing) {
 		show(pairing)
 	}
 	if len(m.LabelNames) == 0 {
-		show(server.ClassNote())
+		show(server.Detected().ClassNote())
 	}
-	show(server.Lacking())
-	show(server.Withheld())
+	show(server.Detected().Lacking())
+	show(server.Detected().Withheld())
 }
 
 // openApp connects to the model of the parent process, or else to a model server.

@@ -3,6 +3,7 @@ package upstream
 import (
 	"errors"
 	"fmt"
+	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -11,23 +12,22 @@ import (
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/node/model/upstream/curl"
+	"caucus/node/model/upstream/detect"
 )
 
-// A binding is a stated request, with the column that fills each placeholder.
+// A binding is a stated request while its placeholders are paired with columns.
 type binding struct {
-	template *curl.Template
-	columns  []ml.Column // one for each of the template's features
-	examples []ml.Column // like columns, with the pasted values, which stay out of the card; nil if there is a table
-	unsent   []string    // the user's other columns
-	fixed    []string    // the constant fields that the owner may not expect
-	warnings []string
+	detect.StatedRequest
+	unsent []string // the user's other columns
+	fixed  []string // the constant fields that the owner may not expect
 }
 
 const placeholderAdvice = "Write a placeholder as the value of every field that a column fills, as in age={{Age}}"
 
 // bind finds the columns for a template. If that has no placeholders, its fields are paired with them by name.
-func bind(t *curl.Template, o Options) (*binding, error) {
-	b := &binding{template: t}
+func bind(t *curl.Template, o Options) (*detect.StatedRequest, error) {
+	b := &binding{}
+	b.Template = t
 	switch isTable := len(o.Columns) > 0 && !o.Columns[0].Picture; {
 	case t.Images() > 0 && isTable:
 		return nil, errors.New("the curl command uploads a file, which only an image model can get. " +
@@ -41,29 +41,29 @@ func bind(t *curl.Template, o Options) (*binding, error) {
 	if isPasted {
 		b.bindFields(o)
 	}
-	for _, name := range b.template.Features() {
+	for _, name := range b.Template.Features() {
 		column, ok := o.column(name)
 		if !ok {
 			const text = "the placeholder {{%s}} is not a feature. The features are %.500s"
 			return nil, fmt.Errorf(text, name, strings.Join(ml.Names(o.Columns), ", "))
 		}
-		if slices.Contains(ml.Names(b.columns), column.Name) {
+		if slices.Contains(ml.Names(b.Columns), column.Name) {
 			const text = "the feature %s has two placeholders that are spelt differently. Use one spelling"
 			return nil, fmt.Errorf(text, column.Name)
 		}
-		b.columns = append(b.columns, column)
+		b.Columns = append(b.Columns, column)
 	}
-	sent := ml.Names(b.columns)
+	sent := ml.Names(b.Columns)
 	b.unsent = slices.DeleteFunc(ml.Names(o.Columns), func(name string) bool { return slices.Contains(sent, name) })
 	constants := slices.DeleteFunc(b.constants(), isTokenName)
 	switch {
-	case b.columns == nil && len(o.Columns) == 1 && o.Columns[0].Picture:
+	case b.Columns == nil && len(o.Columns) == 1 && o.Columns[0].Picture:
 		return nil, errors.New("the curl command sends no image. Add -F file=@photo.jpg, or --data-binary @photo.jpg")
 	case isPasted && len(constants) > 0 && len(b.unsent) > 0:
 		const text = "the curl command's fields %.500s match no column, and the columns %.500s match no field. " +
 			"%s. That includes the fields that do match"
 		return nil, fmt.Errorf(text, strings.Join(constants, ", "), strings.Join(b.unsent, ", "), placeholderAdvice)
-	case b.columns == nil:
+	case b.Columns == nil:
 		return nil, errors.New("the curl command sends no features. " + placeholderAdvice)
 	}
 	if isPasted && len(o.Columns) == 0 { // a field such as "key" was only guessed to be a token
@@ -80,9 +80,10 @@ func bind(t *curl.Template, o Options) (*binding, error) {
 	}
 	if forgotten != nil {
 		const text = "the request has the same %s for every row, since names are matched only in a command without placeholders. %s"
-		b.warnings = append(b.warnings, fmt.Sprintf(text, phrase.NamesAnd(forgotten), placeholderAdvice))
+		b.Warnings = append(b.Warnings, fmt.Sprintf(text, phrase.NamesAnd(forgotten), placeholderAdvice))
 	}
-	return b, nil
+	b.Withheld = b.note()
+	return &b.StatedRequest, nil
 }
 
 // isTokenName matches the names of fields with credentials. It must not match a feature such
@@ -91,7 +92,7 @@ var isTokenName = regexp.MustCompile(`(?i)(token|secret|password|(^|api|[^a-z])k
 
 // constants returns the names of the fields that no column fills.
 func (b *binding) constants() (names []string) {
-	for _, f := range b.template.Constants() {
+	for _, f := range b.Template.Constants() {
 		if !slices.Contains(names, f.Name) {
 			names = append(names, f.Name)
 		}
@@ -102,12 +103,12 @@ func (b *binding) constants() (names []string) {
 // bindFields turns the fields of a pasted command into placeholders. Without known columns, all but tokens are features.
 func (b *binding) bindFields(o Options) {
 	counts := map[string]int{}
-	for _, f := range b.template.Constants() {
+	for _, f := range b.Template.Constants() {
 		counts[f.Name]++
 	}
 	features := map[string]string{}
 	var misfits []string
-	for _, f := range b.template.Constants() {
+	for _, f := range b.Template.Constants() {
 		column, ok := o.column(f.Name)
 		isToken := len(o.Columns) == 0 && isTokenName(f.Name)
 		if !ok || isToken || counts[f.Name] > 1 {
@@ -115,16 +116,16 @@ func (b *binding) bindFields(o Options) {
 		}
 		features[f.Name] = f.Name
 		if o.Table == nil {
-			b.examples = append(b.examples, ExampleColumn(column.Name, f.Value))
+			b.Examples = append(b.Examples, ExampleColumn(column.Name, f.Value))
 		} else if !mayHave(column, f.Value) {
 			misfits = append(misfits, column.Name)
 		}
 	}
-	b.template = b.template.Bind(features, o.Table == nil)
+	b.Template = b.Template.Bind(features, o.Table == nil)
 	if misfits != nil {
 		const text = "the pasted values of %s are unlike those in your table, so the app may misread yours. " +
 			"Encode the table as the app expects, or confirm it with placeholders"
-		b.warnings = append(b.warnings, fmt.Sprintf(text, phrase.NamesAnd(misfits)))
+		b.Warnings = append(b.Warnings, fmt.Sprintf(text, phrase.NamesAnd(misfits)))
 	}
 }
 
@@ -163,4 +164,20 @@ func (b *binding) note() string {
 		notes = append(notes, "fields that are sent as pasted, for every row: "+phrase.Names(b.fixed))
 	}
 	return strings.Join(notes, "; ")
+}
+
+// ExampleColumn returns a column of which only one value is known. Test rows then have values near it.
+func ExampleColumn(name, value string) ml.Column {
+	x, isNumber := ml.Parse(value).Number()
+	if !isNumber || table.IsCode(value) {
+		return ml.Column{Name: name, Text: true, Values: []string{value}}
+	}
+	other := x / 2
+	switch {
+	case x == 0:
+		other = 1
+	case x == math.Trunc(x):
+		other = math.Trunc(other)
+	}
+	return ml.Column{Name: name, Min: min(x, other), Max: max(x, other), Typical: x}
 }

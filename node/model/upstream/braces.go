@@ -27,17 +27,12 @@ func (o Options) hasLiteralBraces(text string) bool {
 // the app responds to the test rows only when the braces are literal.
 func (s *Server) orWithLiteralBraces(ctx context.Context, text string, o Options) *Server {
 	isOpen := len(o.Columns) == 0 && o.Reply == contract.Settings{} && curl.PlaceholdersInURL(text) != nil
-	if !isOpen || s.respondsToRows() {
+	if !isOpen || s.Detected().RespondsToRows() {
 		return s
 	}
 	o.isLiteral = true
-	if literal, err := connect(ctx, text, o); err == nil && literal.respondsToRows() {
+	if literal, err := connect(ctx, text, o); err == nil && literal.Detected().RespondsToRows() {
 		return literal
 	}
 	return s
-}
-
-func (s *Server) respondsToRows() bool {
-	f := s.format.Load()
-	return f != nil && !allEqual(s.answers(f))
 }

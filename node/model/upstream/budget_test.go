@@ -19,14 +19,16 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/images"
+	"caucus/node/model/upstream/detect"
 	"caucus/tests/simulation"
 )
 
 // inspectTwice does what "caucus probe" does: it inspects an app, and again with the first suggestion.
-func inspectTwice(t *testing.T, source string, o Options) (first, last Report) {
+func inspectTwice(t *testing.T, source string, o Options) (first, last detect.Report) {
 	t.Helper()
-	ctx := ForInspection(WaitOutRateLimits(t.Context(), t.Logf))
-	inspect := func() Report {
+	ctx := WaitOutRateLimits(t.Context(), t.Logf)
+	o.Inspection = detect.NewInspection()
+	inspect := func() detect.Report {
 		s, err := Open(ctx, source, o)
 		if err != nil {
 			t.Fatal(err)
@@ -39,7 +41,8 @@ func inspectTwice(t *testing.T, source string, o Options) (first, last Report) {
 	return first, inspect()
 }
 
-func isExact(r Report) bool {
+func isExact(r detect.Report) bool {
+	const minReportRows = 8
 	return r.Err == nil && len(r.Losses) >= minReportRows && slices.Max(r.Losses) == 0
 }
 

@@ -76,7 +76,7 @@ func TestGradioInputsAreMatchedToFeaturesUsingTable(t *testing.T) {
 			t.Fatalf("%v; before the trial, the notes are %q", err, m.Notes())
 		}
 		m = mustOpen(t, url, Options{Labels: table.Labels, Columns: table.Columns, Table: table})
-		note := m.Pairing()
+		note := m.Detected().Pairing()
 		if !strings.Contains(note, `Fare as "Ticket price"`) || m.Notes() != nil {
 			t.Errorf("it says %q, and then %q", note, m.Notes())
 		}

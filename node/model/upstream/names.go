@@ -10,6 +10,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/centroids"
+	"caucus/node/model/upstream/detect"
 	"caucus/node/model/upstream/naming"
 	"caucus/node/model/upstream/ordering"
 )
@@ -90,20 +91,21 @@ func Adopt(ctx context.Context, own ml.Nameless, mates []Teammate) (named ml.Mod
 func withNamesOf(ctx context.Context, own ml.Nameless, team ml.Card) ml.Model {
 	named := own.Named(team)
 	s, isServer := named.(*Server)
-	if !isServer || s.stated.request != nil {
+	if !isServer || s.known.Stated.Request != nil {
 		return named
 	}
-	columns, f := s.Card().Columns, s.format.Load()
+	columns := s.Card().Columns
 	hasFewer := naming.IsNumbered(columns) && len(team.Columns) < len(columns)
-	needsNames := f != nil && f.ignoresRow && naming.IsNumbered(s.given.Columns) && !naming.IsNumbered(team.Columns)
+	needsNames := s.Detected().IgnoresInput() && naming.IsNumbered(s.known.Given.Columns) && !naming.IsNumbered(team.Columns)
 	if !hasFewer && !needsNames {
 		return named
 	}
 	again := *s
-	retry, _ := s.retries.LoadOrStore(fmt.Sprint(ml.Names(team.Columns), team.Labels), &state{}) // one detection for all teammates
-	again.state = retry.(*state)
-	again.Probe(ctx, probeTimeout+verifyTimeout)
-	if f := again.format.Load(); f == nil || f.ignoresRow {
+	key := fmt.Sprint(ml.Names(team.Columns), team.Labels) // one detection for all teammates with these names
+	retry, _ := s.retries.LoadOrStore(key, &health{})
+	again.health = retry.(*health)
+	again.Probe(ctx, probeTimeout+detect.VerifyTimeout)
+	if d := again.Detected(); !d.IsFound() || d.IgnoresInput() {
 		return named
 	}
 	return &again
@@ -116,7 +118,7 @@ func isPositional(ctx context.Context, m ml.Model) bool {
 	}
 	if m, ok := m.(*Server); ok {
 		m.Probe(ctx, probeTimeout)
-		if f := m.format.Load(); f == nil || !naming.IsNumbered(f.Columns) {
+		if d := m.Detected(); !d.IsFound() || !naming.IsNumbered(d.Columns) {
 			return false // the server takes named columns, or no request has worked yet, perhaps for lack of names
 		}
 	}
@@ -134,8 +136,8 @@ func adoptionNote(from string, before ml.Card, named ml.Model) string {
 		notes = append(notes, fmt.Sprintf("assuming the feature order of %s: %s. To change it, use --feature-names", from, strings.Join(names, ", ")))
 	}
 	if !slices.Equal(before.Labels, after.Labels) {
-		if s, ok := named.(*Server); ok && s.ClassNote() != "" {
-			notes = append(notes, s.ClassNote())
+		if s, ok := named.(*Server); ok && s.Detected().ClassNote() != "" {
+			notes = append(notes, s.Detected().ClassNote())
 		} else if notes == nil {
 			notes = append(notes, fmt.Sprintf("assuming the class order of %s. To change it, use --label-names", from))
 		}

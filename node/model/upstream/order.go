@@ -48,7 +48,8 @@ func asIris(ctx context.Context, own ml.Nameless, team ml.Card) (ml.Model, order
 		return nil, ordering.Untried
 	}
 	for i := 0; i < iris.Len(); i += 5 {
-		t.Rows, t.Answers = append(t.Rows, iris.Row(i)), append(t.Answers, ml.Prediction{Label: iris.Y[i]})
+		t.Rows = append(t.Rows, iris.Row(i))
+		t.Answers = append(t.Answers, ml.Prediction{Label: iris.Y[i]})
 	}
 	// Skip the check for a model that knows only some of the Iris species, since it is often wrong in any column order. Skip
 	// it for a remote model too, since tunnels limit the number of requests.

@@ -11,6 +11,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/model/upstream/contract"
+	"caucus/node/model/upstream/detect"
 )
 
 // schemaApp describes itself as FastAPI does. It has the features of visits, and the field "hour".
@@ -39,7 +40,7 @@ func schemaApp(route string, needsHour bool) http.HandlerFunc {
 }
 
 func TestInspectOmitsFieldsThatTableLacks(t *testing.T) {
-	inspect := func(needsHour bool) Report {
+	inspect := func(needsHour bool) detect.Report {
 		return mustOpen(t, serve(t, schemaApp("/predict", needsHour)).URL, optionsFor(t, visits())).Inspect(t.Context())
 	}
 	t.Run("an optional field is left out", func(t *testing.T) {

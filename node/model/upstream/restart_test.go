@@ -81,9 +81,9 @@ func TestAnEditedAppIsDetectedAgain(t *testing.T) {
 					}
 					app.become(badGateway)
 					time.Sleep(time.Hour)
-					m.base.Check(t.Context())
+					m.app.Check(t.Context())
 					app.become(first)
-					m.base.Check(t.Context())
+					m.app.Check(t.Context())
 					says(t.T, m, "petal_length=6")
 					if got := says(t.T, m, "petal_length=6"); got != "virginica" || m.Notes() != nil {
 						t.Errorf("the first app is back: %q with the notes %q", got, m.Notes())

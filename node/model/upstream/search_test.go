@@ -58,7 +58,7 @@ func TestOtherRepliesDoNotHideTheFormatThatWorks(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			url, o := serve(t, listApp(other)).URL, optionsFor(t, visits())
 			o.Ordered = true
-			f := mustOpen(t, url, o).format.Load()
+			f := mustOpen(t, url, o).found.Load()
 			if f == nil {
 				t.Fatal("the node finds no format")
 			}
@@ -81,13 +81,14 @@ func TestATextAppMayLimitTheLengthEitherWay(t *testing.T) {
 			fmt.Fprint(w, "ham")
 		})
 		s := mustOpen(t, app.URL, Options{Labels: []string{"ham", "spam"}, Columns: []ml.Column{{Name: "text", Text: true}}})
-		if s.format.Load() == nil {
+		if s.found.Load() == nil {
 			t.Error(wantsLong, s.Notes())
 		}
 	}
 }
 
 func TestImperfectModelGetsCompleteReplySuggestion(t *testing.T) {
+	const maxRows = 40
 	csv := "visit,member,target\n"
 	for i := range 200 {
 		csv += fmt.Sprintf("%d,%d,%s\n", i*37%100, i%2, leavesIf(i%2 == 1 != (i*37%100 < 20)))
@@ -108,7 +109,7 @@ func TestImperfectModelGetsCompleteReplySuggestion(t *testing.T) {
 				fmt.Fprintf(w, "<p>%s</p>\n<h2>Final: %s</h2>", c.before(v), mood(v%2 == 1 != (v >= 90)))
 			})
 			r, _ := inspectTwice(t, app.URL, optionsFor(t, csv))
-			if len(r.Suggestions) <= c.position || r.Tried > classTrialRows {
+			if len(r.Suggestions) <= c.position || r.Tried > maxRows {
 				t.Fatalf("%+v", r)
 			}
 			s := r.Suggestions[c.position]

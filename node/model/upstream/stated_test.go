@@ -131,7 +131,7 @@ func TestEchoedKeyIsRedactedFromPrediction(t *testing.T) {
 
 func TestAFieldThatIsTakenForATokenIsNamed(t *testing.T) {
 	m := mustOpen(t, "curl "+serve(t, replyWith("1")).URL+" -d 'key=2&tempo=120'", Options{})
-	if note := m.Withheld(); !strings.HasSuffix(note, "for every row: key") {
+	if note := m.Detected().Withheld(); !strings.HasSuffix(note, "for every row: key") {
 		t.Error(note)
 	}
 }
@@ -196,8 +196,8 @@ func TestTheRateLimitOfNgrokIsWaitedOut(t *testing.T) {
 		})
 		votes, err := m.Predict(t.Context(), slices.Repeat(flowers[2:], 200))
 		isMissing := func(p ml.Prediction) bool { return p.Label != 2 }
-		if err != nil || slices.ContainsFunc(votes, isMissing) || m.base.Outages() > 0 {
-			t.Errorf("%v after %d outages: %v", err, m.base.Outages(), votes)
+		if err != nil || slices.ContainsFunc(votes, isMissing) || m.app.Outages() > 0 {
+			t.Errorf("%v after %d outages: %v", err, m.app.Outages(), votes)
 		}
 	})
 }

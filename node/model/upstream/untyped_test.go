@@ -120,7 +120,7 @@ func TestTargetsDecideTypeIfAppReactsToBoth(t *testing.T) {
 		csv += fmt.Sprintf("%d.5,0%d,%d\n", i*7%31, 1067+i%3, oneIf(i%3 == 0))
 	}
 	app := jsonApp(t, func(row map[string]any) int {
-		if row["zip"] == probeText {
+		if row["zip"] == "caucus-probe" {
 			return -1
 		}
 		return oneIf(row["zip"] == "01067" || row["zip"] == 1068.0)
@@ -170,14 +170,14 @@ func TestExcludedColumnIsReportedUnlessDeclared(t *testing.T) {
 	}
 	app := jsonApp(t, func(row map[string]any) int { return oneIf(row["region"] == "NA") })
 	o := optionsFor(t, csv)
-	if note := mustOpen(t, app, o).Withheld(); !strings.Contains(note, "does not receive name.") {
+	if note := mustOpen(t, app, o).Detected().Withheld(); !strings.Contains(note, "does not receive name.") {
 		t.Errorf("the note is %q", note)
 	}
 	o.Columns, o.Ordered = append(o.Columns, ml.Column{Name: "name", Text: true}), true
 	m := mustOpen(t, app, o)
 	got, err := m.Predict(t.Context(), []ml.Row{append(o.Table.Cells(0), ml.Text("Mr. X"))})
-	if err != nil || got[0].Label != 1 || m.Withheld() != "" {
-		t.Errorf("a file's NA: got %+v, %v; note %q", got, err, m.Withheld())
+	if err != nil || got[0].Label != 1 || m.Detected().Withheld() != "" {
+		t.Errorf("a file's NA: got %+v, %v; note %q", got, err, m.Detected().Withheld())
 	}
 }
 

@@ -1,26 +1,22 @@
 // Package upstream wraps an external model server as an ml.Model, so that it can vote: a Flask app, MLflow, TensorFlow
-// Serving, Triton, or a notebook. It detects by trial the parts of the server's contract that the owner has not stated.
+// Serving, Triton, or a notebook. The parts of the server's contract that the owner has not stated are detected by trial.
 //
-//	upstream  sends test rows, and detects the request, the features' forms and their order
+//	upstream  votes, keeps the server's health, and adopts a teammate's names
+//	detect    sends test rows, and detects the request, the features' forms and their order
+//	formats   the requests that a server may take
 //	sniff     detects from the test replies where the prediction is, and what it means
+//	ordering  tries whether another order of the features fits better
 //	contract  the result, and the executor that follows it
 //	wire      HTTP, and each kind of request
 //	curl      a request that the owner has stated
+//	naming    feature names and their placeholders
 //
 // Each of these packages imports only later ones. For language models, see package llm.
 package upstream
 
 import (
-	"cmp"
 	"context"
-	"errors"
-	"slices"
-	"strings"
-	"sync"
-	"sync/atomic"
 	"time"
-
-	"golang.org/x/sync/singleflight"
 
 	"caucus/cluster/machine"
 	"caucus/ml"
@@ -28,9 +24,8 @@ import (
 	"caucus/ml/images"
 	"caucus/node/model/upstream/contract"
 	"caucus/node/model/upstream/curl"
-	"caucus/node/model/upstream/formats"
+	"caucus/node/model/upstream/detect"
 	"caucus/node/model/upstream/naming"
-	"caucus/node/model/upstream/ordering"
 	"caucus/node/model/upstream/wire"
 )
 
@@ -47,36 +42,26 @@ type Options struct {
 
 	Machine *machine.Machine // provides the network connections; nil means this computer
 
+	// Inspection is from detect.NewInspection, for a server that is opened only to Inspect it. Otherwise it is nil.
+	Inspection *detect.Run
+
 	isLiteral bool // no braces in the URL are a placeholder
 }
 
 // Server is an ml.Model that sends its rows to an external model server over HTTP.
 type Server struct {
-	base        wire.Endpoint
-	stated      statement
-	given       ml.Card // the card built from Options
-	names       ml.Card // labels, columns and target adopted from a teammate
-	ordered     bool    // given.Columns are known to be in the order that the server expects
-	images      []images.File
-	table       *dataset.Dataset
-	tableInputs func() []ml.Input
-	*state
+	app        detect.App
+	known      *detect.Known
+	inspection *detect.Run
+	*health
 	*SendCounter
 }
 
-// state holds the mutable fields of a Server, which its copies share (see Named and Pair).
-type state struct {
-	format   atomic.Pointer[candidate] // the detected request format; nil until detection succeeds
-	search   singleflight.Group
-	problem  atomic.Value // string: the error of the last request, or "" if it succeeded
-	failed   atomic.Pointer[failure]
-	attempts atomic.Pointer[attemptLog] // of the first search; see Inspect
-
-	outages atomic.Int64              // health.outages when the format was detected
-	refused atomic.Pointer[candidate] // a format whose route or method the server has refused since
-	isTrial bool                      // the format is being verified, and is never detected again
-	retries sync.Map                  // the *state for each teammate's features and classes; see withNamesOf
-}
+var (
+	_ ml.Detector     = (*Server)(nil)
+	_ ml.Nameless     = (*Server)(nil)
+	_ ml.SendReporter = (*Server)(nil)
+)
 
 const probeTimeout = 20 * time.Second
 
@@ -95,112 +80,48 @@ func Open(ctx context.Context, source string, o Options) (*Server, error) {
 }
 
 func connect(ctx context.Context, text string, o Options) (*Server, error) {
-	stated, base, err := parseStatement(text, o)
+	known, err := parseKnown(text, o)
 	if err != nil {
 		return nil, err
 	}
-	if stated.request != nil {
-		o.Columns = stated.request.columns
-		o.Ordered = true
-	}
-	s := &Server{base: wire.Endpoint{URL: base, Client: wire.NewClient(o.Machine, base)}, ordered: o.Ordered, images: o.Images, state: &state{}, SendCounter: &SendCounter{}}
-	s.stated = stated
-	s.given = ml.Card{Kind: "server", Target: o.Target, Labels: o.Labels, Number: o.Number, Columns: o.Columns, Asks: wire.RemoteHost(base)}
-	if len(o.Columns) == 0 {
-		s.given.Columns = naming.Placeholders(4) // assume the four Iris features, the most common case
+	s := &Server{known: known, inspection: o.Inspection, health: &health{}, SendCounter: &SendCounter{}}
+	s.app = detect.App{
+		Endpoint: wire.Endpoint{URL: known.URL, Client: wire.NewClient(o.Machine, known.URL)},
+		OnSend:   s.Add,
 	}
 	timeout := probeTimeout
 	if o.Table != nil {
-		s.table, s.tableInputs = o.Table, sync.OnceValue(o.Table.Inputs)
-		timeout += verifyTimeout
+		timeout += detect.VerifyTimeout
 	}
 	if wire.WaitsOutRateLimit(ctx) {
 		timeout += wire.RateLimitWait
 	}
 	s.Probe(ctx, timeout)
-	if f := s.format.Load(); f != nil && f.betterOrder != nil && !naming.IsNumbered(f.Columns) {
-		// Pairing inputs that have other names was a guess, so take the better one while nobody has seen the card.
-		s.given.Columns = f.betterOrder
-		f.order, f.betterOrder = ordering.Right, nil
+	if known, reordered, ok := s.Detected().TakeBetterOrder(); ok {
+		s.known = known
+		s.found.Store(reordered)
 	}
 	return s, nil
 }
 
-// Probe tries to detect the format of a server that has been unreachable so far. Card may change as a result.
-func (s *Server) Probe(ctx context.Context, timeout time.Duration) {
-	if s.format.Load() != nil || s.lastFailure() != nil {
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	_, err := s.detectFormat(ctx, nil)
-	s.recordError(ctx, err)
-}
+// Detected returns all that is known about the server at present. It has no format before a detection has succeeded.
+func (s *Server) Detected() *detect.Detected { return s.known.With(s.found.Load()) }
 
 // Card describes the model.
-func (s *Server) Card() ml.Card { return s.cardOf(s.format.Load()) }
+func (s *Server) Card() ml.Card { return s.Detected().Card() }
 
-// cardOf returns the model card, assuming the request format f, which is nil before detection. Its sources are, in order of
-// precedence: the server's own description, the Options, and the card of a teammate with matching columns.
-func (s *Server) cardOf(f *candidate) ml.Card {
-	card, names := s.given, s.names
-	if s.stated.request != nil {
-		f = &candidate{Candidate: formats.Candidate{Format: &wire.CurlFormat{}}, width: len(card.Columns)} // the card needs no detection
-	}
-	if f == nil {
-		return naming.WithNames(card, names)
-	}
-	if own, ok := f.OwnCard(); ok {
-		card = own
-		card.Asks = cmp.Or(s.given.Asks, card.Asks) // the host that gets the rows; a local Caucus node may forward them to one
-	} else if f.Columns != nil {
-		card.Columns = f.PairColumns(card.Columns)
-		if naming.IsNumbered(s.given.Columns) && slices.Equal(ml.Names(f.Columns), ml.Names(names.Columns)) {
-			card.Columns = names.Columns // the teammate's columns have more detail, such as typical values
-		}
-	} else if naming.IsNumbered(card.Columns) {
-		card.Columns = naming.Placeholders(f.width)
-	}
-	card.Kind = f.Kind()
-	card.IgnoresInput = card.IgnoresInput || f.ignoresRow
-	if f.BatchSize() == 1 && card.Asks != "" {
-		card.MaxRows = 100 // each row costs a request, and tunnels such as ngrok limit requests
-	}
-	hasGenericNames := f.Traits().GenericNames && len(card.Columns) == len(names.Columns)
-	if !hasGenericNames && !naming.CanTakeNames(card, names) {
-		return card
-	}
-	return naming.WithNames(card, names)
-}
+// Reads implements ml.Detector.
+func (s *Server) Reads() string { return s.Detected().Reads() }
 
-// Notes returns the server's current error, or else the warnings about its setup.
-func (s *Server) Notes() []string { return append(s.findings(), s.stated.notes...) }
-
-func (s *Server) findings() []string {
-	if problem, _ := s.problem.Load().(string); problem != "" {
-		return []string{problem}
+// Properties implements ml.Declarer. A notebook's model predicts for one request at a time, and any others would
+// wait there in a thread each.
+//
+// A Server is not RowWise: nothing tells whether an app's prediction depends on the other rows of a request.
+func (s *Server) Properties() ml.Properties {
+	if found := s.found.Load(); found != nil && found.Traits().Serial {
+		return ml.Properties{Concurrency: 1}
 	}
-	f := s.format.Load()
-	if f == nil {
-		return nil
-	}
-	if f.warning != "" {
-		return []string{f.warning}
-	}
-	notes := s.warnings(f)
-	for i := range notes {
-		notes[i] = s.redactMessage(notes[i])
-	}
-	return notes
-}
-
-func (s *Server) recordError(ctx context.Context, err error) {
-	switch {
-	case err == nil:
-		s.problem.Store("")
-	case !errors.Is(ctx.Err(), context.Canceled): // a cancelled request does not count as a server failure
-		s.problem.Store(s.redactMessage(err.Error()))
-	}
+	return ml.Properties{Concurrency: wire.MaxCalls}
 }
 
 // Named implements ml.Nameless.
@@ -208,17 +129,19 @@ func (s *Server) Named(team ml.Card) ml.Model { return s.WithNames(team) }
 
 // WithNames returns a copy of s whose missing label, target and column names are taken from a teammate's model card.
 func (s *Server) WithNames(team ml.Card) *Server {
-	named := *s
+	known := *s.known
 	if !s.Card().HasTarget() {
-		named.names = ml.Card{} // drop the previously adopted names, which did not fit
+		known.Adopted = ml.Card{} // drop the previously adopted names, which did not fit
 	}
-	named.names = naming.WithNames(named.names, team)
-	if s.format.Load() == nil && s.stated.request == nil {
-		named.state = &state{} // restart format detection with the new columns
-		named.problem.Store(strings.Join(s.findings(), ""))
+	known.Adopted = naming.WithNames(known.Adopted, team)
+	named := *s
+	named.known = &known
+	if s.found.Load() == nil && known.Stated.Request == nil {
+		named.health = &health{} // restart format detection with the new columns
+		named.problem.Store(s.lastProblem())
 	}
 	return &named
 }
 
 // Origin returns the URL of the server without its path.
-func (s *Server) Origin() string { return s.base.Scheme + "://" + s.base.Host }
+func (s *Server) Origin() string { return s.app.Scheme + "://" + s.app.Host }

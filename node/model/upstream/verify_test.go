@@ -3,7 +3,6 @@ package upstream
 import (
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"net/http"
 	"slices"
 	"strconv"
@@ -15,7 +14,6 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/node/model/upstream/naming"
-	"caucus/node/model/upstream/sniff"
 	"caucus/node/model/upstream/wire"
 	"caucus/tests/simulation"
 )
@@ -154,38 +152,15 @@ func TestUncheckedClassIndexesAreSpelledOut(t *testing.T) {
 	withTable := optionsFor(t, visits())
 	withoutTable := withTable
 	withoutTable.Table = nil
-	if note := mustOpen(t, indexes, withoutTable).ClassNote(); !strings.Contains(note, "0 as leaves, 1 as stays") {
+	if note := mustOpen(t, indexes, withoutTable).Detected().ClassNote(); !strings.Contains(note, "0 as leaves, 1 as stays") {
 		t.Errorf("without training rows: %q", note)
 	}
-	if note := mustOpen(t, indexes, withTable).ClassNote() + mustOpen(t, names, withoutTable).ClassNote(); note != "" {
+	if note := mustOpen(t, indexes, withTable).Detected().ClassNote() + mustOpen(t, names, withoutTable).Detected().ClassNote(); note != "" {
 		t.Errorf("with training rows, or class names: %q", note)
 	}
 	team := Teammate{Name: "ana", Card: ml.Card{Labels: withTable.Labels, Columns: withTable.Columns}}
 	if _, note := Adopt(t.Context(), mustOpen(t, indexes, Options{Columns: withTable.Columns}), []Teammate{team}); !strings.Contains(note, "0 as leaves") {
 		t.Errorf("with a teammate's classes: %q", note)
-	}
-}
-
-func TestRandomPredictionsRarelyFitAnotherClassOrder(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 2))
-	for classes := 2; classes <= maxTrialClasses; classes++ {
-		alarms := 0
-		for range 2000 {
-			var predicted, truth []int
-			correct := 0
-			for i := range classTrialRows {
-				predicted, truth = append(predicted, random.IntN(classes)), append(truth, i%classes)
-				if predicted[i] == truth[i] {
-					correct++
-				}
-			}
-			if _, matched := sniff.MatchClasses(predicted, truth, classes); 2*(matched-correct) >= classTrialRows {
-				alarms++
-			}
-		}
-		if alarms > 6 {
-			t.Errorf("%d classes: %d false alarms in 2,000", classes, alarms)
-		}
 	}
 }
 
@@ -244,7 +219,7 @@ func TestASlowAppGetsParsedValuesIfItAcceptsThem(t *testing.T) {
 						return
 					}
 					last.Store(string(body))
-					time.Sleep(slowRequest)
+					time.Sleep(time.Second) // from here on, a server counts as slow
 					fmt.Fprint(w, strings.Count(string(body), "true"))
 				})), o)
 				notes := strings.Join(m.Notes(), "\n")

@@ -3,7 +3,7 @@
 //	stated flags ─────────────┐
 //	URL ─> detection (probes) ┴─> Contract ─> Executor ─> a vote, or an abstention with its reason
 //
-// Nothing here guesses, or knows what the name of a field suggests. That is the job of packages upstream and sniff.
+// Nothing here guesses, or knows what the name of a field suggests. That is the job of packages detect and sniff.
 package contract
 
 import (

@@ -1,17 +1,13 @@
-package upstream
+package detect
 
 import (
 	"context"
 	"fmt"
-	"iter"
-	"math/rand/v2"
 	"slices"
 	"time"
 
 	"caucus/ml"
-	"caucus/ml/images"
 	"caucus/node/model/upstream/contract"
-	"caucus/node/model/upstream/ordering"
 	"caucus/node/model/upstream/sniff"
 )
 
@@ -23,73 +19,50 @@ type numbering struct {
 
 // tryImages works out which label each of the model's class indexes means: it sends some training pictures, and returns the
 // most accurate mapping. note is a warning if even that is little better than guessing (with two labels, below 62.5%).
-func (s *Server) tryImages(ctx context.Context, g *candidate) (_ numbering, note string) {
+func (p *probe) tryImages(ctx context.Context) (_ numbering, note string) {
 	const minPictures, maxPictures, timeout = 6, 36, 10 * time.Second
-	card, end := s.cardOf(g), time.Now().Add(timeout)
-	if s.images == nil || card.Asks != "" {
+	card := p.Card()
+	end := time.Now().Add(timeout)
+	if p.known.Training.images == nil || card.Asks != "" {
 		return numbering{}, ""
 	}
 	asText := slices.Sorted(slices.Values(card.Labels)) // torchvision and Keras sort class folders as text: 1, 10, 11, 2
 	all := []numbering{{card.Labels, false}, {card.Labels, true}, {asText, false}, {asText, true}}
-	right, tried := make([]int, len(all)), 0
-	for row, target := range s.trainingImages(ctx, card, s.testSize(ctx, g, maxPictures)) {
-		reply, err := s.askOne(ctx, g, row)
+	right := make([]int, len(all))
+	tried := 0
+	for row, target := range p.known.Training.trainingImages(ctx, card, p.affordable(ctx, maxPictures)) {
+		reply, err := p.ask(ctx, row)
 		if isInterrupted(ctx, err) {
 			break
 		}
 		tried++ // a failed request counts as a wrong answer
 		if err == nil {
-			g.addSample(sniff.Sample{Row: ml.Row{{}}, Reply: reply, Target: &target})
+			p.addSample(sniff.Sample{Row: ml.Row{{}}, Reply: reply, Target: &target})
 		}
 		if time.Now().After(end) {
 			break
 		}
 	}
-	for _, sample := range g.samples() {
+	for _, sample := range p.samples.list() {
 		if sample.Target == nil {
 			continue
 		}
 		truth := sample.Target.Label
 		for k, n := range all {
-			p, err := n.apply(s.detected(g).Reply).Read(sample.Reply, card)
-			scoresAgree := p.Probabilities == nil || p.Probabilities[truth] == slices.Max(p.Probabilities)
-			if err == nil && p.Label == truth && scoresAgree {
+			vote, err := n.apply(p.reading().Reply).Read(sample.Reply, card)
+			scoresAgree := vote.Probabilities == nil || vote.Probabilities[truth] == slices.Max(vote.Probabilities)
+			if err == nil && vote.Label == truth && scoresAgree {
 				right[k]++
 			}
 		}
 	}
-	best, chance := slices.Index(right, slices.Max(right)), 1/float64(max(len(card.Labels), 2))
+	best := slices.Index(right, slices.Max(right))
+	chance := 1 / float64(max(len(card.Labels), 2))
 	if tried >= minPictures && float64(right[best])/float64(tried) < chance+(1-chance)/4 {
 		note = fmt.Sprintf("it classifies only %d of %d of its own training images correctly. "+
 			"Check its class order (--label-names), and that it was trained on upright images", right[best], tried)
 	}
 	return all[best], note
-}
-
-// trainingImages yields up to n training pictures with their classes, which take turns. Another host gets none.
-func (s *Server) trainingImages(ctx context.Context, card ml.Card, n int) iter.Seq2[ml.Row, ml.Prediction] {
-	return func(yield func(ml.Row, ml.Prediction) bool) {
-		if card.Asks != "" {
-			return
-		}
-		order := rand.New(rand.NewPCG(1, 2)).Perm(len(s.images))
-		alternateClasses(order, func(i int) string { return s.images[i].Label })
-		for _, i := range order[:min(n, len(order))] {
-			truth := contract.LabelIndex(card.Labels, s.images[i].Label)
-			cell, err := images.Cell(ctx, s.images[i].Path, false)
-			if err == nil && truth >= 0 && !yield(ml.Row{ml.Text(cell)}, ml.Prediction{Label: truth}) {
-				return
-			}
-		}
-	}
-}
-
-func (s *Server) imageTrial(ctx context.Context, card ml.Card, n int) (t ordering.Trial) {
-	for row, target := range s.trainingImages(ctx, card, n) {
-		t.Rows = append(t.Rows, row)
-		t.Answers = append(t.Answers, target)
-	}
-	return t
 }
 
 // apply returns r with this numbering, if one was determined.

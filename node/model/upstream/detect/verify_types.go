@@ -1,4 +1,4 @@
-package upstream
+package detect
 
 import (
 	"context"
@@ -25,10 +25,10 @@ const (
 // A typeTrial finds out which form of a column an app understands. An app often accepts the wrong form, and takes the value
 // for an unknown category. It then predicts the same as for nonsense.
 type typeTrial struct {
-	server *Server
-	format *candidate
-	budget int  // requests that are left
-	isOver bool // the server is busy, or the time is up
+	probe    *probe
+	training Training
+	budget   int  // requests that are left
+	isOver   bool // the server is busy, or the time is up
 }
 
 // A columnTrial is the state of one column in a typeTrial.
@@ -43,34 +43,36 @@ type columnTrial struct {
 	gains map[contract.Form]float64 // by how much each form lowers the error on training rows; nil until the search finds a difference
 }
 
-// verifyTypes sets f.forms and f.untyped. Without evidence, a column goes AsParsed if the server accepts that.
-// Unless maySend, it only sets f.untried.
-func (s *Server) verifyTypes(ctx context.Context, f *candidate, maySend bool) {
-	card, t := s.cardOf(f), typeTrial{server: s, format: f, budget: maxTypeRequests}
+// verifyTypes sets p.forms and p.untyped. Without evidence, a column goes AsParsed if the server accepts that.
+// Unless maySend, it only sets p.untried.
+func (p *probe) verifyTypes(ctx context.Context, maySend bool) {
+	card := p.Card()
+	t := typeTrial{probe: p, training: p.known.Training, budget: maxTypeRequests}
 	if !maySend || !card.HasTarget() { // without a task no reply is a vote, so no request could tell two forms apart
 		t.budget = 0
 		t.isOver = true
 	}
-	rows := s.probeRows(card)
-	sample := append(s.trainingTrial(card, typeSampleRows).Rows, rows...)
+	rows := p.known.probeRows(card)
+	sample := append(t.training.trainingTrial(card, typeSampleRows).Rows, rows...)
 	detected := map[string]contract.Form{}
 	for j, c := range card.Columns {
-		if table.AreBools(c.Values) { // formOf has another default once f.forms is set
-			detected[c.Name] = s.formOf(f, j, c)
+		if table.AreBools(c.Values) { // formOf has another default once p.forms is set
+			detected[c.Name] = p.formOf(j, c)
 		}
 	}
-	f.forms = detected
+	p.forms = detected
 	var columns []*columnTrial
 	for j, column := range card.Columns {
 		c := &columnTrial{Column: column, index: j}
 		c.cells = t.chooseCells(c, sample)
-		if c.forms = t.chooseForms(ctx, c); len(c.forms) > 1 || c.isCategorical {
+		c.forms = t.chooseForms(ctx, c)
+		if len(c.forms) > 1 || c.isCategorical {
 			columns = append(columns, c)
 		}
 	}
 	for _, c := range columns {
 		if !maySend {
-			f.untried = append(f.untried, c.Name)
+			p.untried = append(p.untried, c.Name)
 		}
 		t.preferParsed(ctx, c, samples(card.Columns)[0], rows[0])
 	}
@@ -84,41 +86,43 @@ func (s *Server) verifyTypes(ctx context.Context, f *candidate, maySend bool) {
 	}
 	for _, c := range columns {
 		mayLoseText := c.Max >= 100 // a card does not tell whether codes are zero-padded
-		if s.hasUnit(c.Column) {
+		if t.training.hasUnit(c.Column) {
 			mayLoseText = !c.hasEffect
 		}
-		if s.table == nil && c.isCategorical && c.forms[0] == contract.AsParsed && mayLoseText {
-			f.forms[c.Name] = contract.AsParsed
-			f.untyped = append(f.untyped, c.Name)
+		if t.training.table == nil && c.isCategorical && c.forms[0] == contract.AsParsed && mayLoseText {
+			p.forms[c.Name] = contract.AsParsed
+			p.untyped = append(p.untyped, c.Name)
 		}
 	}
 }
 
 // assumeTypes stands in for verifyTypes on a slow server. The columns without a declared type go AsParsed if it accepts that.
-func (s *Server) assumeTypes(ctx context.Context, f *candidate) {
-	card, t := s.cardOf(f), typeTrial{server: s, format: f}
-	parsed, rows := *f, s.probeRows(card)
+func (p *probe) assumeTypes(ctx context.Context) {
+	card := p.Card()
+	t := typeTrial{probe: p, training: p.known.Training}
+	rows := p.known.probeRows(card)
+	parsed := p.clone()
 	parsed.forms = map[string]contract.Form{}
 	for j, column := range card.Columns {
 		c := &columnTrial{Column: column, index: j}
 		c.cells = t.chooseCells(c, rows)
-		if s.table != nil && !f.Declares(j) && c.Date == "" && len(t.distinct(c, t.form(c), contract.AsParsed)) > 1 {
+		if t.training.table != nil && !p.Declares(j) && c.Date == "" && len(t.distinct(c, t.form(c), contract.AsParsed)) > 1 {
 			parsed.forms[c.Name] = contract.AsParsed
 		}
 	}
 	if len(parsed.forms) == 0 {
 		return
 	}
-	f.unfinished = "which value types the server expects"
-	if _, err := s.predictOne(ctx, &parsed, rows[0]); err == nil {
-		f.forms = parsed.forms
+	p.unfinished = "which value types the server expects"
+	if _, err := parsed.vote(ctx, rows[0]); err == nil {
+		p.forms = parsed.forms
 	}
 }
 
 // chooseCells returns a few distinct cells of a column. It prefers those whose spelling depends on the form.
 func (t *typeTrial) chooseCells(c *columnTrial, rows []ml.Row) []ml.Value {
 	var special, plain []ml.Value
-	if t.server.table == nil && c.Form.Unit != "" { // a card has the unit in the singular
+	if t.training.table == nil && c.Form.Unit != "" { // a card has the unit in the singular
 		for _, x := range []float64{c.Typical, c.Max} {
 			for _, unit := range []string{c.Form.Unit + "s", c.Form.Unit} {
 				special = append(special, ml.Number(x).WithOriginal(fmt.Sprint(ml.Number(x), " ", unit)))
@@ -126,8 +130,9 @@ func (t *typeTrial) chooseCells(c *columnTrial, rows []ml.Row) []ml.Value {
 		}
 	}
 	for _, row := range rows {
-		v, list := row[c.index], &plain
-		if t.server.table == nil && c.Values != nil && !table.AreBools(c.Values) {
+		v := row[c.index]
+		list := &plain
+		if t.training.table == nil && c.Values != nil && !table.AreBools(c.Values) {
 			v = v.WithOriginal(" " + v.String()) // as after a comma and a space; a card has no such spaces
 		}
 		if v.HasOriginal() {
@@ -143,24 +148,23 @@ func (t *typeTrial) chooseCells(c *columnTrial, rows []ml.Row) []ml.Value {
 
 // chooseForms returns the forms that the server may expect for a column. It also sets c.isCategorical.
 func (t *typeTrial) chooseForms(ctx context.Context, c *columnTrial) []contract.Form {
-	s, f := t.server, t.format
 	forms := []contract.Form{contract.AsInTable, contract.AsParsed}
 	switch {
-	case c.Date != "" || f.Declares(c.index) && !c.Text:
+	case c.Date != "" || t.probe.Declares(c.index) && !c.Text:
 		return nil
-	case c.Text && s.table == nil:
+	case c.Text && t.training.table == nil:
 		return t.distinct(c, contract.AsTrimmed, contract.AsInTable, contract.AsParsed)
 	case c.Text:
 		return t.distinct(c, contract.AsInTable, contract.AsParsed, contract.AsText)
-	case s.table == nil:
+	case t.training.table == nil:
 		forms = []contract.Form{contract.AsParsed}
 	}
 	all := t.distinct(c, append(forms, contract.WithPoint, contract.AsText)...)
-	mayMatter := s.table == nil || len(all) > 1
+	mayMatter := t.training.table == nil || len(all) > 1
 	if mayMatter && t.mayBeCategorical(c.Column) && t.budget > maxTypeRequests/2 {
-		_, c.isCategorical = t.ask(ctx, samples(s.cardOf(f).Columns)[0], c, probeText)
+		_, c.isCategorical = t.ask(ctx, samples(t.probe.Card().Columns)[0], c, probeText)
 	}
-	if c.isCategorical || s.hasUnit(c.Column) || s.formOf(f, c.index, c.Column) == contract.AsText {
+	if c.isCategorical || t.training.hasUnit(c.Column) || t.form(c) == contract.AsText {
 		return all
 	}
 	return t.distinct(c, forms...)
@@ -168,7 +172,7 @@ func (t *typeTrial) chooseForms(ctx context.Context, c *columnTrial) []contract.
 
 // mayBeCategorical reports whether a model may take the numbers in c for categories.
 func (t *typeTrial) mayBeCategorical(c ml.Column) bool {
-	return t.server.mayBeText(c) || c.Min < c.Max && c.Min == math.Trunc(c.Min) && c.Max == math.Trunc(c.Max)
+	return t.training.mayBeText(c) || c.Min < c.Max && c.Min == math.Trunc(c.Min) && c.Max == math.Trunc(c.Max)
 }
 
 // distinct returns the forms without those in which the server would get the same as in an earlier one.
@@ -186,7 +190,7 @@ func (t *typeTrial) distinct(c *columnTrial, forms ...contract.Form) (kept []con
 // spell returns values as the server gets them.
 func (t *typeTrial) spell(values []any) (sent string) {
 	for _, value := range values {
-		if t.format.Traits().TextOnly {
+		if t.probe.Traits().TextOnly {
 			value = wire.TextOf(value)
 		}
 		sent += fmt.Sprintf("%s,", wire.ToJSON(value))
@@ -196,13 +200,13 @@ func (t *typeTrial) spell(values []any) (sent string) {
 
 // form returns the form in which c is sent at present.
 func (t *typeTrial) form(c *columnTrial) contract.Form {
-	return t.server.formOf(t.format, c.index, c.Column)
+	return t.probe.formOf(c.index, c.Column)
 }
 
 // preferParsed makes AsParsed the first form of a column without a declared type, if the server accepts it in one of the rows.
 func (t *typeTrial) preferParsed(ctx context.Context, c *columnTrial, rows ...ml.Row) {
 	i := slices.Index(c.forms, contract.AsParsed)
-	if i <= 0 || t.format.Declares(c.index) {
+	if i <= 0 || t.probe.Declares(c.index) {
 		return
 	}
 	for _, row := range rows {
@@ -215,7 +219,7 @@ func (t *typeTrial) preferParsed(ctx context.Context, c *columnTrial, rows ...ml
 		}
 		if !slices.ContainsFunc(t.values(c, contract.AsParsed, c.cells...), isRefused) {
 			c.forms = slices.Insert(slices.Delete(c.forms, i, i+1), 0, contract.AsParsed)
-			t.format.forms[c.Name] = contract.AsParsed
+			t.probe.forms[c.Name] = contract.AsParsed
 			return
 		}
 	}
@@ -223,9 +227,9 @@ func (t *typeTrial) preferParsed(ctx context.Context, c *columnTrial, rows ...ml
 
 // values returns cells of c in one form.
 func (t *typeTrial) values(c *columnTrial, form contract.Form, cells ...ml.Value) (values []any) {
-	in := t.server.input(t.format, c.index, c.Column, form)
+	in := t.probe.input(c.index, c.Column, form)
 	for _, cell := range cells {
-		if value, err := in.Convert(cell, t.format.Format); err == nil {
+		if value, err := in.Convert(cell, t.probe.Format); err == nil {
 			values = append(values, value)
 		}
 	}
@@ -234,7 +238,7 @@ func (t *typeTrial) values(c *columnTrial, form contract.Form, cells ...ml.Value
 
 // isDeterministic reports whether the server repeats its prediction. Otherwise a difference proves nothing.
 func (t *typeTrial) isDeterministic(ctx context.Context, c *columnTrial, row ml.Row) bool {
-	value, _ := t.server.request(t.format).Inputs[c.index].Convert(row[c.index], t.format.Format) // after an error, ask fails too
+	value, _ := t.probe.request().Inputs[c.index].Convert(row[c.index], t.probe.Format) // after an error, ask fails too
 	var all []ml.Prediction
 	for range 5 {
 		if p, ok := t.ask(ctx, row, c, value); ok {
@@ -257,7 +261,7 @@ func (t *typeTrial) narrow(ctx context.Context, c *columnTrial, row ml.Row) {
 		return // a passing error has decided
 	}
 	c.forms = best
-	t.format.forms[c.Name] = best[0]
+	t.probe.forms[c.Name] = best[0]
 }
 
 // bestForms returns the forms of c with the highest score in one row, or nil if the trial has ended.
@@ -270,7 +274,8 @@ func (t *typeTrial) bestForms(ctx context.Context, c *columnTrial, row ml.Row) (
 	for _, form := range c.forms {
 		score := t.score(ctx, c, row, form, unknown)
 		if score > bestScore {
-			best, bestScore = nil, score
+			best = nil
+			bestScore = score
 		}
 		if score == bestScore {
 			best = append(best, form)
@@ -315,20 +320,21 @@ func isSamePrediction(a, b ml.Prediction) bool {
 
 // ask sends row with another value in column c. A timeout or a rate limit ends the trial.
 func (t *typeTrial) ask(ctx context.Context, row ml.Row, c *columnTrial, value any) (_ ml.Prediction, ok bool) {
-	request := t.server.request(t.format)
+	request := t.probe.request()
 	sent, err := request.Values(row)
 	if err != nil || t.budget == 0 {
 		return ml.Prediction{}, false
 	}
 	t.budget--
 	sent[c.index] = value
-	reply, err := t.server.sendOne(ctx, t.format, request.Batch(sent))
+	reply, err := t.probe.send(ctx, request.Batch(sent))
 	if no := wire.AsRefusal(err); ctx.Err() != nil || no != nil && no.Busy {
-		t.budget, t.isOver = 0, true
+		t.budget = 0
+		t.isOver = true
 	}
 	if err != nil {
 		return ml.Prediction{}, false
 	}
-	p, err := t.server.read(t.format, reply)
-	return p, err == nil
+	vote, err := t.probe.reading().vote(reply)
+	return vote, err == nil
 }

@@ -1,4 +1,4 @@
-package upstream
+package detect
 
 import (
 	"context"
@@ -15,13 +15,13 @@ import (
 // search looks for rows in which the form of an undecided column matters. If a server returns only a class, those are the few
 // rows near its decision boundary. Of the forms that the server seems to recognise alike, the best on the training rows wins.
 func (t *typeTrial) search(ctx context.Context, columns []*columnTrial) {
-	ctx, cancel := context.WithTimeout(ctx, verifyTimeout/3) // leave time for the other checks
+	ctx, cancel := context.WithTimeout(ctx, VerifyTimeout/3) // leave time for the other checks
 	defer cancel()
-	card := t.server.cardOf(t.format)
+	card := t.probe.Card()
 	if card.Asks == "" && !t.isOver {
 		t.budget += maxSearchRequests
 	}
-	known := t.server.trainingTrial(card, searchRows)
+	known := t.training.trainingTrial(card, searchRows)
 	for i, row := range known.Rows {
 		t.compareForms(ctx, columns, row, &known.Answers[i])
 	}
@@ -35,7 +35,7 @@ func (t *typeTrial) search(ctx context.Context, columns []*columnTrial) {
 		for _, form := range c.forms {
 			if c.gains[form] > c.gains[best] {
 				best = form
-				t.format.forms[c.Name] = form
+				t.probe.forms[c.Name] = form
 			}
 		}
 	}
@@ -48,7 +48,8 @@ func (t *typeTrial) compareForms(ctx context.Context, columns []*columnTrial, ro
 		if len(c.forms) < 2 || t.budget == 0 {
 			continue
 		}
-		cell, gains := row[c.index], map[contract.Form]float64{}
+		cell := row[c.index]
+		gains := map[contract.Form]float64{}
 		sent := t.values(c, t.form(c), cell)
 		if askUnchanged == nil && sent != nil {
 			askUnchanged = sync.OnceValues(func() (ml.Prediction, bool) { return t.ask(ctx, row, c, sent[0]) })
@@ -94,7 +95,8 @@ func (t *typeTrial) record(ctx context.Context, c *columnTrial, row ml.Row, gain
 
 // typicalRows returns random rows near the card's typical values, with the cells of the columns on trial.
 func typicalRows(card ml.Card, columns []*columnTrial) []ml.Row {
-	rows, extremes := ordering.SyntheticRows(card, nil, searchRows), samples(card.Columns)
+	rows := ordering.SyntheticRows(card, nil, searchRows)
+	extremes := samples(card.Columns)
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, row := range rows {
 		for j, c := range card.Columns {

@@ -1,6 +1,6 @@
 //go:build bench
 
-package upstream
+package detect
 
 import (
 	"context"
@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"caucus/ml"
+	"caucus/ml/dataset"
 	"caucus/ml/table"
 	"caucus/ml/train"
 	"caucus/node/model/upstream/formats"
@@ -66,17 +67,33 @@ func (app fittedApp) Ask(ctx context.Context, _ wire.Endpoint, b wire.Batch) ([]
 	return replies, err
 }
 
-// judge reports whether a node with these options warns about the app, and whether the app abstains.
-func (app fittedApp) judge(t *testing.T, o Options) (warns, abstains bool) {
-	inputs := o.Table.Inputs()
-	s := &Server{base: wire.Endpoint{URL: &url.URL{}}, state: &state{}, SendCounter: &SendCounter{}, table: o.Table}
-	s.given, s.tableInputs = ml.Card{Labels: o.Labels, Columns: o.Columns}, func() []ml.Input { return inputs }
-	f := &candidate{Candidate: formats.Candidate{Format: app}}
-	if _, err := s.test(t.Context(), f, samples(o.Columns)); err != nil {
+// judge reports whether a node with this table warns about the app, and whether the app abstains.
+func (app fittedApp) judge(t *testing.T, data *dataset.Dataset) (warns, abstains bool) {
+	card := ml.Card{Labels: data.Labels, Columns: data.Columns}
+	known := &Known{URL: &url.URL{}, Given: card, Training: NewTraining(data, nil)}
+	server := App{Endpoint: wire.Endpoint{URL: known.URL}, OnSend: func(int) {}}
+	p := newSearch(Job{App: server, Before: known.With(nil)}).newProbe(formats.Candidate{Format: app})
+	if _, err := p.test(t.Context(), samples(card.Columns)); err != nil {
 		t.Fatal(err)
 	}
-	s.verify(t.Context(), f)
-	return s.warnings(f) != nil, f.betterOrder != nil
+	p.verify(t.Context())
+	return p.Warnings() != nil, p.betterOrder != nil
+}
+
+func above(a, b float64) int {
+	if a > b {
+		return 1
+	}
+	return 0
+}
+
+func readTable(t *testing.T, csv string) *dataset.Dataset {
+	t.Helper()
+	data, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "target", ForApp: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return data
 }
 
 // randomTable has 400 rows. signal is the correlation of the best score with the latent target, and positive a class share.
@@ -110,16 +127,16 @@ func TestAlarmRates(t *testing.T) {
 				for j := range weights {
 					weights[j] = random.NormFloat64()
 				}
-				o := optionsFor(t, randomTable(random, weights, signal, positive))
-				training := optionsFor(t, randomTable(random, weights, signal, positive)).Table
+				data := readTable(t, randomTable(random, weights, signal, positive))
+				training := readTable(t, randomTable(random, weights, signal, positive))
 				model, err := train.New(t.Context(), training, kinds[i%len(kinds)])
 				if err != nil {
 					t.Fatal(err)
 				}
-				for name, app := range appsFor(random, model, o.Table.Row(0)) {
+				for name, app := range appsFor(random, model, data.Row(0)) {
 					key := fmt.Sprintf("%-22s signal %.2f, positive %.2f", name, signal, positive)
 					total[key]++
-					warns, abstains := app.judge(t, o)
+					warns, abstains := app.judge(t, data)
 					if warns {
 						warned[key]++
 					}

@@ -1,4 +1,4 @@
-package upstream
+package detect
 
 import (
 	"bytes"
@@ -22,69 +22,69 @@ const curlAdvice = "For other field names or a header, pass a working curl comma
 
 // An attemptLog keeps the request formats that came closest to working.
 type attemptLog struct {
-	reasons  map[string]bool // the errors for requests with the user's column names
-	refused  *candidate      // the one whose error is reported
-	answered []*candidate    // those with a successful reply that was no vote, one for each distinct reply
+	own      []ml.Column     // the user's columns
+	reasons  map[string]bool // the errors for requests with their names
+	reason   *wire.Refusal   // the most telling error
+	refused  *Detected       // the format that got it
+	answered []*Detected     // those with a successful reply that was no vote, one for each distinct reply
 
 	isCutShort bool // see needsOnlySelector
 }
 
-func (l *attemptLog) addAnswered(f *candidate) {
-	const maxKept = 6
-	isSame := func(other *candidate) bool {
-		return other.repliesDiffer() == f.repliesDiffer() && content(other.samples()[0].Reply) == content(f.samples()[0].Reply)
-	}
-	if f.samples() != nil && len(l.answered) < maxKept && !slices.ContainsFunc(l.answered, isSame) {
-		l.answered = append(l.answered, f)
-	}
-}
-
-// logRefusal records the refusal of f, and returns the most telling one. best is that of the earlier formats, or nil.
-func (s *Server) logRefusal(log *attemptLog, f *candidate, no, best *wire.Refusal) *wire.Refusal {
-	if f.Fields != nil && no.Kind > wire.NoRoute {
+// add records the refusal of d. It reports whether d was added to the answered formats.
+func (l *attemptLog) add(d *Detected, no *wire.Refusal) (isNewReply bool) {
+	const maxAnswered = 6
+	if d.Fields != nil && no.Kind > wire.NoRoute {
 		no.Kind = max(no.Kind, wire.Explained) // rank this error higher: the request followed the server's own schema
 	}
-	if best == nil || s.tellsMore(f, no, log, best) {
-		best = no
-		log.refused = f
+	if l.reason == nil || l.tellsMore(d, no) {
+		l.reason = no
+		l.refused = d
 	}
-	log.addAnswered(f)
-	if naming.SameOrder(f.Columns, s.Card().Columns) {
-		log.reasons[no.Reason] = true
+	if naming.SameOrder(d.Columns, l.own) {
+		l.reasons[no.Reason] = true
 	}
-	return best
-}
-
-// tellsMore reports whether the refusal of the format f is more telling than that of an earlier one. Among equals, it
-// prefers a request with the user's column names, and then an error that no earlier request has got: the first probes
-// fail for their content type, and a new error comes from deeper in the app.
-func (s *Server) tellsMore(f *candidate, no *wire.Refusal, log *attemptLog, best *wire.Refusal) bool {
-	if no.Kind != best.Kind || log.refused.Fields != nil {
-		return no.Kind > best.Kind
+	firstReply := func(d *Detected) string { return content(d.samples.list()[0].Reply) }
+	isSame := func(other *Detected) bool {
+		return other.samples.differ() == d.samples.differ() && firstReply(other) == firstReply(d)
 	}
-	if isWrongContentType(no) || isWrongContentType(best) {
-		return !isWrongContentType(no)
-	}
-	own := s.Card().Columns
-	if naming.IsNumbered(own) || !f.Traits().Flat || !naming.SameOrder(f.Columns, own) {
+	if d.samples.list() == nil || len(l.answered) == maxAnswered || slices.ContainsFunc(l.answered, isSame) {
 		return false
 	}
-	return !naming.SameOrder(log.refused.Columns, own) || !log.reasons[no.Reason]
+	l.answered = append(l.answered, d)
+	return true
 }
 
-func (s *Server) notUnderstood(ctx context.Context, no *wire.Refusal) error {
+// tellsMore reports whether the refusal of d is more telling than the best so far. Among equals, it prefers a request
+// with the user's column names, and then an error that no earlier request has got: the first probes fail for their
+// content type, and a new error comes from deeper in the app.
+func (l *attemptLog) tellsMore(d *Detected, no *wire.Refusal) bool {
+	if no.Kind != l.reason.Kind || l.refused.Fields != nil {
+		return no.Kind > l.reason.Kind
+	}
+	if isWrongContentType(no) || isWrongContentType(l.reason) {
+		return !isWrongContentType(no)
+	}
+	if naming.IsNumbered(l.own) || !d.Traits().Flat || !naming.SameOrder(d.Columns, l.own) {
+		return false
+	}
+	return !naming.SameOrder(l.refused.Columns, l.own) || !l.reasons[no.Reason]
+}
+
+// notUnderstood returns the error of a search in which no was the most telling refusal.
+func (s *search) notUnderstood(ctx context.Context, no *wire.Refusal) error {
 	if no.Busy {
 		return no
 	}
-	return fmt.Errorf("%s responds, but not like a model server: %w", s.base.Host, s.advise(ctx, no))
+	return fmt.Errorf("%s responds, but not like a model server: %w", s.app.Host, s.advise(ctx, no))
 }
 
 // wantsCodes checks whether the server accepts the refused rows once their categories are replaced by numbers. If so, it
 // returns a refusal with advice, because only the model's owner knows the right encoding. Otherwise it returns nil.
-func (s *Server) wantsCodes(ctx context.Context, refused []formats.Candidate, rows []ml.Row) *wire.Refusal {
+func (s *search) wantsCodes(ctx context.Context, refused []formats.Candidate, rows []ml.Row) *wire.Refusal {
 	var names []string
 	coded := ml.CloneRows(rows)
-	for j, c := range s.Card().Columns {
+	for j, c := range s.card.Columns {
 		if len(c.Values) == 0 {
 			continue
 		}
@@ -100,7 +100,7 @@ func (s *Server) wantsCodes(ctx context.Context, refused []formats.Candidate, ro
 	if works == nil {
 		return nil
 	}
-	_, err := s.test(ctx, works, rows)
+	_, err := works.test(ctx, rows)
 	if wire.AsRefusal(err) == nil {
 		return nil
 	}
@@ -110,8 +110,8 @@ func (s *Server) wantsCodes(ctx context.Context, refused []formats.Candidate, ro
 }
 
 // advise returns the refusal with advice for the user, if the server's reply does not explain the problem well enough.
-func (s *Server) advise(ctx context.Context, no *wire.Refusal) error {
-	if no.Kind == wire.Explained && no.Status == http.StatusBadRequest && s.base.RawQuery == "" {
+func (s *search) advise(ctx context.Context, no *wire.Refusal) error {
+	if no.Kind == wire.Explained && no.Status == http.StatusBadRequest && s.app.RawQuery == "" {
 		return fmt.Errorf("%w. If it needs a constant field, add it to the URL, as in ?model=small. %s", no, curlAdvice)
 	}
 	if isRedirect := no.Status/100 == 3; no.Kind == wire.Explained && !isRedirect {
@@ -120,31 +120,31 @@ func (s *Server) advise(ctx context.Context, no *wire.Refusal) error {
 	if no.Kind > wire.StatusOnly || no.Status == 0 {
 		return no
 	}
-	home := *s.base.URL
+	home := *s.app.URL
 	home.Path = "/"
-	if page, _ := s.base.Send(ctx, home.String(), "", nil); bytes.Contains(bytes.ToLower(page), []byte("<form")) {
+	if page, _ := s.app.Send(ctx, home.String(), "", nil); bytes.Contains(bytes.ToLower(page), []byte("<form")) {
 		return wire.Refuse("it returns a web page, and none of the usual requests works. %s", wire.PasteAdvice)
 	}
 	if no.Kind == wire.NoRoute {
 		const text = "it has no prediction route at %s. Add your app's route to the URL%s"
-		return wire.Refuse(text, cmp.Or(s.base.Path, "/predict"), s.routeHint(ctx))
+		return wire.Refuse(text, cmp.Or(s.app.Path, "/predict"), s.routeHint(ctx))
 	}
 	const advice = "If it needs other features, name them with --feature-names or --data. " + curlAdvice
-	if naming.IsNumbered(s.Card().Columns) { // without column names, the model may be one for pictures
+	if naming.IsNumbered(s.card.Columns) { // without column names, the model may be one for pictures
 		return fmt.Errorf("%w. If it takes an image, name its field file or image. %s", no, advice)
 	}
 	return fmt.Errorf("%w. %s", no, advice)
 }
 
 // routeHint lists the routes that the server describes. They are not tried, since one might retrain or delete the model.
-func (s *Server) routeHint(ctx context.Context) string {
-	if routes := s.metadata(ctx).PostRoutes(ctx); routes != nil {
+func (s *search) routeHint(ctx context.Context) string {
+	if routes := s.metadata().PostRoutes(ctx); routes != nil {
 		return fmt.Sprintf(". It has %.200s", strings.Join(routes, ", "))
 	}
-	if s.stated.isRoot {
+	if s.known.Stated.IsRoot {
 		return ". If the route is /, pass a working curl command in place of the URL"
 	}
-	return ", such as " + s.Origin() + "/api/iris"
+	return ", such as " + s.app.Scheme + "://" + s.app.Host + "/api/iris"
 }
 
 // isWrongContentType reports whether an error is only about the encoding of a probe. Apps often quote it in their own.

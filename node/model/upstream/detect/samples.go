@@ -1,12 +1,11 @@
-package upstream
+package detect
 
 import (
 	"math"
+	"math/rand/v2"
 
 	"caucus/ml"
 	"caucus/ml/images"
-	"caucus/ml/table"
-	"caucus/node/model/upstream/naming"
 )
 
 // This file makes up test rows.
@@ -53,32 +52,33 @@ func searchSamples(columns []ml.Column) []ml.Row {
 // category returns a text as a file would give it, in which True is a Boolean.
 func category(text string) ml.Value { return ml.Text(text).WithOriginal(text) }
 
-// testRows returns rows, or others if the format g has other columns, with values that its schema allows.
-func (s *Server) testRows(g *candidate, rows []ml.Row) []ml.Row {
-	own := s.Card().Columns
-	isReordered := naming.CountCommon(own, g.Columns) > 0 && !naming.SameOrder(own, g.Columns)
-	if len(g.Columns) > 0 && (len(g.Columns) != len(rows[0]) || isReordered) {
-		rows = samples(s.cardOf(g).Columns)
-	}
-	rows = ml.CloneRows(rows)
-	for i, row := range rows {
-		g.Fields.Fit(row, i > 0)
+// probeRows returns the usual number of variedRows.
+func (k *Known) probeRows(card ml.Card) []ml.Row { return k.variedRows(card, probeRows) }
+
+// variedRows returns n rows that should get different predictions: training rows if possible, or else a mix of
+// extremes and midpoints.
+func (k *Known) variedRows(card ml.Card, n int) []ml.Row {
+	rows := k.Training.trainingTrial(card, n).Rows
+	card.Columns = k.withExamples(card.Columns)
+	extremes := samples(card.Columns)
+	random := rand.New(rand.NewPCG(1, 2))
+	for len(rows) < n {
+		row := make(ml.Row, len(card.Columns))
+		for j, c := range card.Columns {
+			row[j] = extremes[random.IntN(2)][j]
+			if c.Min < c.Max && c.Date == "" && random.IntN(3) == 0 {
+				row[j] = ml.Number(c.Min + math.Floor((c.Max-c.Min)/2))
+			}
+		}
+		rows = append(rows, row)
 	}
 	return rows
 }
 
-// ExampleColumn returns a column of which only one value is known. Test rows then have values near it.
-func ExampleColumn(name, value string) ml.Column {
-	x, isNumber := ml.Parse(value).Number()
-	if !isNumber || table.IsCode(value) {
-		return ml.Column{Name: name, Text: true, Values: []string{value}}
+// withExamples returns the columns with the values of a pasted command as their ranges, if nothing better is known.
+func (k *Known) withExamples(columns []ml.Column) []ml.Column {
+	if k.Stated.Request != nil && k.Stated.Request.Examples != nil {
+		return k.Stated.Request.Examples
 	}
-	other := x / 2
-	switch {
-	case x == 0:
-		other = 1
-	case x == math.Trunc(x):
-		other = math.Trunc(other)
-	}
-	return ml.Column{Name: name, Min: min(x, other), Max: max(x, other), Typical: x}
+	return columns
 }

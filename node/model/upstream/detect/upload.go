@@ -1,4 +1,4 @@
-package upstream
+package detect
 
 import (
 	"cmp"
@@ -12,14 +12,14 @@ import (
 )
 
 // tryUploads finds out by trial how an app wants pictures sent. wanted lists any fields that FastAPI reported as missing.
-func (s *Server) tryUploads(ctx context.Context, wanted formats.Fields) (_ *candidate, retryable []formats.Candidate, _ error) {
+func (s *search) tryUploads(ctx context.Context, wanted formats.Fields) (_ *probe, retryable []formats.Candidate, _ error) {
 	columns := []ml.Column{ml.ImageColumn()}
-	names := s.metadata(ctx).UploadFields(ctx)
+	names := s.metadata().UploadFields(ctx)
 	if len(wanted) == 1 {
 		names = wanted.Names()
 	}
 	path := s.uploadPath(ctx)
-	all := formats.Uploads(path, names, s.Card().TakesFile())
+	all := formats.Uploads(path, names, s.card.TakesFile())
 	best, retryable, no := s.choose(ctx, all, samples(columns)[:1])
 	switch {
 	case best != nil:
@@ -31,20 +31,21 @@ func (s *Server) tryUploads(ctx context.Context, wanted formats.Fields) (_ *cand
 	}
 	const text = "%s accepts no image at %s: %w. Add your app's route to the URL, and name the field file or image. " +
 		"Or pass a curl command with -F FIELD=@photo.jpg"
-	return nil, retryable, fmt.Errorf(text, s.base.Host, path, no)
+	return nil, retryable, fmt.Errorf(text, s.app.Host, path, no)
 }
 
 // uploadPath returns the route for images: that of the URL, or /predict, or / if only that takes a POST. A home page
 // may answer anything, so it is tried only for a model that is known to take images.
-func (s *Server) uploadPath(ctx context.Context) string {
+func (s *search) uploadPath(ctx context.Context) string {
 	exists := func(path string) bool {
-		f := &candidate{Candidate: formats.Candidate{Format: wire.Upload{Path: path, Field: "file"}}, width: 1}
-		_, err := s.askOne(ctx, f, ml.Row{images.Sample()})
+		p := s.newProbe(formats.Candidate{Format: wire.Upload{Path: path, Field: "file"}})
+		p.width = 1
+		_, err := p.ask(ctx, ml.Row{images.Sample()})
 		no := wire.AsRefusal(err)
 		return no == nil || no.Kind != wire.NoRoute
 	}
-	if s.base.Path == "" && s.Card().TakesFile() && !exists("/predict") && exists("/") {
+	if s.app.Path == "" && s.card.TakesFile() && !exists("/predict") && exists("/") {
 		return "/"
 	}
-	return cmp.Or(s.base.Path, "/predict")
+	return cmp.Or(s.app.Path, "/predict")
 }
