@@ -22,8 +22,8 @@ const (
 
 // interpret sets what the values of a field mean, unless that was stated. It returns two readings if 1 may stand for
 // either class.
-func (d *detector) interpret(r *reading) []*reading {
-	classes := d.Card.Labels
+func (e *evaluator) interpret(r *reading) []*reading {
+	classes := e.Card.Labels
 	isClass := func(label string) bool {
 		return slices.Contains(classes, strings.TrimSuffix(label, ".0")) || slices.Contains(classes, label)
 	}
@@ -45,7 +45,7 @@ func (d *detector) interpret(r *reading) []*reading {
 	case len(classes) == 2 && within(numbers, 0, 100) && slices.ContainsFunc(numbers, isOnlyPercent):
 		r.problem = seemsPercent
 	}
-	return d.withBothSides(d.evaluate(r))
+	return e.withBothSides(e.evaluate(r))
 }
 
 func isWhole(x float64) bool { return x == math.Trunc(x) }
@@ -77,20 +77,20 @@ func mayBeIndexes(numbers []float64, classes []string) bool {
 }
 
 // mayChangeMeaning reports whether more samples could make interpret or startsWithLabel decide otherwise.
-func (d *detector) mayChangeMeaning(r *reading) bool {
-	classes, numbers := d.Card.Labels, r.numbers()
+func (c chooser) mayChangeMeaning(r *reading) bool {
+	classes, numbers := c.Card.Labels, r.numbers()
 	mayBePair := every(present(r.answers), func(a contract.RawPrediction) bool {
 		return a.Label == "" && len(a.Scores) == 2 && isWhole(a.Scores[0])
 	})
-	mayBePercent := r.Scale == 1 && d.Stated.Scale == 0
+	mayBePercent := r.Scale == 1 && c.Stated.Scale == 0
 	hasNameClash := len(classes) == 2 && (classes[0] == "1" || classes[1] == "0")
 	return mayBePair || mayBePercent || hasNameClash || mayBeIndexes(numbers, classes) || mayCountFromOne(numbers, classes)
 }
 
 // withBothSides handles a key that names the first of two classes. In {"is_fraud":1}, 1 may be a flag for that class,
 // or the index of the second. The more likely reading comes first.
-func (d *detector) withBothSides(index *reading) []*reading {
-	classes, key := d.Card.Labels, ml.ColumnKey(index.key)
+func (e *evaluator) withBothSides(index *reading) []*reading {
+	classes, key := e.Card.Labels, ml.ColumnKey(index.key)
 	isBool := index.isBool()
 	isBinary := isBool || within(index.numbers(), 0, 1)
 	if len(classes) != 2 || !isBinary || key == "" || slices.Contains(labelKeys, key) || classIn(index.key, classes) != 0 {
@@ -99,9 +99,9 @@ func (d *detector) withBothSides(index *reading) []*reading {
 	index.isTwoSided = true
 	flag := *index
 	flag.Positive = classes[0]
-	d.evaluate(&flag)
+	e.evaluate(&flag)
 	// An app that was trained on this table may return its encoded target under the target's name.
-	isEncodedTarget := d.HasTable && key == ml.ColumnKey(d.Card.Target)
+	isEncodedTarget := e.HasTable && key == ml.ColumnKey(e.Card.Target)
 	isFlag := isQuestion(key, classes[0]) && !isEncodedTarget
 	if isBool || index.Scale != 0 || isFlag {
 		return []*reading{&flag, index}
@@ -110,13 +110,13 @@ func (d *detector) withBothSides(index *reading) []*reading {
 }
 
 // settleDecimal chooses the decimal mark with which more samples are numbers, unless it was stated.
-func (d *detector) settleDecimal(r *reading) {
-	if d.Card.Number == nil || r.Decimal != contract.Plain {
+func (e *evaluator) settleDecimal(r *reading) {
+	if e.Card.Number == nil || r.Decimal != contract.Plain {
 		return
 	}
 	count := func(mark contract.Decimal) int {
 		r.Decimal = mark
-		return len(present(d.evaluate(r).votes))
+		return len(present(e.evaluate(r).votes))
 	}
 	switch point, comma := count(contract.Point), count(contract.Comma); {
 	case point > comma:
@@ -124,7 +124,7 @@ func (d *detector) settleDecimal(r *reading) {
 	case point == comma:
 		r.Decimal = contract.Undecided
 	}
-	if errors.Is(d.evaluate(r).err, contract.ErrAmbiguous) {
+	if errors.Is(e.evaluate(r).err, contract.ErrAmbiguous) {
 		r.problem = contract.ErrAmbiguous.Error()
 	}
 }

@@ -20,7 +20,7 @@ const (
 )
 
 // proposeOutputs returns the readings of a protocol's outputs. Only the first one counts as named.
-func (d *detector) proposeOutputs(root place, outputs []wire.Output) (all []*reading) {
+func (pr *proposer) proposeOutputs(root place, outputs []wire.Output) (all []*reading) {
 	grades := map[*reading]int{}
 	for i, o := range outputs {
 		p := root.member("data", explicit).item(i)
@@ -29,12 +29,12 @@ func (d *detector) proposeOutputs(root place, outputs []wire.Output) (all []*rea
 		}
 		p.key = ""
 		p.isRow = o.IsTensor
-		readings := d.propose(p)
+		readings := pr.propose(p)
 		if o.IsTensor && len(p.item(1).values) > 0 {
-			readings = []*reading{d.newReading(p, contract.Shape{Probabilities: contract.Path(p.path)})}
+			readings = []*reading{pr.newReading(p, contract.Shape{Probabilities: contract.Path(p.path)})}
 		}
 		for _, r := range readings {
-			grades[r] = d.grade(r, o, p.values)
+			grades[r] = pr.grade(r, o, p.values)
 			all = append(all, r)
 		}
 	}
@@ -55,14 +55,14 @@ func (d *detector) proposeOutputs(root place, outputs []wire.Output) (all []*rea
 	for _, r := range all[1:] {
 		r.rank = unnamed
 	}
-	d.evaluate(best)
+	pr.evaluate(best)
 	return all
 }
 
-func (d *detector) grade(r *reading, o wire.Output, values []any) int {
+func (pr *proposer) grade(r *reading, o wire.Output, values []any) int {
 	key := ml.ColumnKey(o.Name)
 	isFloat := strings.Contains(string(wire.ToJSON(values)), ".") // Python writes a class as 1, and a probability as 1.0
-	mayBeProbability := d.Card.Number == nil && isFloat && within(r.numbers(), 0, 1)
+	mayBeProbability := pr.Card.Number == nil && isFloat && within(r.numbers(), 0, 1)
 	switch {
 	case o.IsTensor && r.Prediction.IsZero():
 		return gradeUnusable
@@ -74,13 +74,13 @@ func (d *detector) grade(r *reading, o wire.Output, values []any) int {
 		return gradeUnusable
 	case r.numbers() == nil || !r.Probabilities.IsZero():
 		return gradeClass
-	case key != "" && key == ml.ColumnKey(d.Card.Target):
+	case key != "" && key == ml.ColumnKey(pr.Card.Target):
 		return gradeNamed
 	case isConfidenceName(o.Name):
 		return gradeConfidence
 	case mayBeProbability && !every(r.numbers(), isWhole):
 		return gradeProbability
-	case isLogarithm(o.Name, d.Card.Target):
+	case isLogarithm(o.Name, pr.Card.Target):
 		return gradeNumber
 	case isPredictionKey(key), slices.Contains(labelKeys, key) && key != "output": // Gradio's name for an unnamed output
 		return gradeNamed

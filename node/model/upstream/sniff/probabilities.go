@@ -17,7 +17,7 @@ import (
 )
 
 // asProbabilities reads an object of two or more numbers as the probabilities of its keys. Otherwise it returns nil.
-func (d *detector) asProbabilities(p place) *reading {
+func (pr *proposer) asProbabilities(p place) *reading {
 	if len(p.values) == 0 {
 		return nil
 	}
@@ -27,7 +27,7 @@ func (d *detector) asProbabilities(p place) *reading {
 	}
 	own := errorFields(p.path)[0].String() // a class may be named error
 	p.errors = filter(p.errors, func(s contract.Selector) bool { return s.String() != own })
-	return d.newReading(p, contract.Shape{Probabilities: contract.Path(p.path)})
+	return pr.newReading(p, contract.Shape{Probabilities: contract.Path(p.path)})
 }
 
 func addsUp(r *reading) bool {
@@ -46,31 +46,31 @@ func scoredClasses(r *reading) []string {
 }
 
 // unknownClasses returns the names in a distribution that is no vote, if it has one for each class. Otherwise it is nil.
-func (d *detector) unknownClasses(r *reading) []string {
-	if names := scoredClasses(r); !r.fits() && len(names) == len(d.Card.Labels) {
+func (c chooser) unknownClasses(r *reading) []string {
+	if names := scoredClasses(r); !r.fits() && len(names) == len(c.Card.Labels) {
 		return names
 	}
 	return nil
 }
 
 // distributionAdvice says how to make votes of a distribution that detection has passed over.
-func (d *detector) distributionAdvice(r *reading) string {
+func (c chooser) distributionAdvice(r *reading) string {
 	names, settings := scoredClasses(r), contract.Settings{Probabilities: r.Probabilities.String()}
 	switch {
-	case r.fits() && len(d.Card.Labels) > 0:
+	case r.fits() && len(c.Card.Labels) > 0:
 		return "Select its probabilities with " + settings.Flags()
-	case d.HasTable && d.unknownClasses(r) != nil:
+	case c.HasTable && c.unknownClasses(r) != nil:
 		settings.Values = strings.Join(names, "=CLASS,") + "=CLASS"
 		return fmt.Sprintf("Select its probabilities, and map their names, with %.400s", settings.Flags())
-	case d.HasTable:
-		return fmt.Sprintf("It has probabilities for other classes than %.200s. Check --data and --label", strings.Join(d.Card.Labels, ", "))
+	case c.HasTable:
+		return fmt.Sprintf("It has probabilities for other classes than %.200s. Check --data and --label", strings.Join(c.Card.Labels, ", "))
 	}
 	const text = "Add the app's training table with --data, or name its classes and probabilities with%.200s %.200s"
 	return fmt.Sprintf(text, cmp.Or(shell.Flag("label-names", strings.Join(names, ",")), " --label-names"), settings.Flags())
 }
 
 // probabilitiesIn returns the reading of the member of an object that has the probabilities, or nil.
-func (d *detector) probabilitiesIn(p place, names []string) *reading {
+func (pr *proposer) probabilitiesIn(p place, names []string) *reading {
 	for _, key := range scoreKeys {
 		i := slices.IndexFunc(names, func(name string) bool { return ml.ColumnKey(name) == key })
 		if i < 0 {
@@ -78,10 +78,10 @@ func (d *detector) probabilitiesIn(p place, names []string) *reading {
 		}
 		child := p.member(names[i], explicit)
 		child.isRow = true
-		if r := d.asProbabilities(child); r != nil {
+		if r := pr.asProbabilities(child); r != nil {
 			return r
 		}
-		if all := d.propose(child); len(all) > 0 && all[0].Prediction.IsZero() {
+		if all := pr.propose(child); len(all) > 0 && all[0].Prediction.IsZero() {
 			return all[0]
 		}
 	}
@@ -95,19 +95,19 @@ func UnreadProbabilities(e Evidence) []string {
 	if err != nil || len(e.Card.Labels) == 0 {
 		return nil
 	}
-	d := newDetector(e)
+	pr := newProposer(newEvaluator(e))
 	hasProbabilities := func(p ml.Prediction) bool { return p.Probabilities != nil }
-	before := d.evaluate(&reading{Shape: known.Reply.Shapes[0]})
+	before := pr.evaluate(&reading{Shape: known.Reply.Shapes[0]})
 	if slices.ContainsFunc(present(before.votes), hasProbabilities) {
 		return nil
 	}
-	return filter(d.keyedPaths(place{path: "$", values: []any{d.documents[0].Value}}), func(path string) bool {
+	return filter(pr.keyedPaths(place{path: "$", values: []any{pr.documents[0].Value}}), func(path string) bool {
 		e.Stated.Probabilities = contract.Path(path)
 		result, err := Detect(e)
 		if err != nil || len(result.Warnings) > len(known.Warnings) {
 			return false
 		}
-		after := d.evaluate(&reading{Shape: result.Reply.Shapes[0]})
+		after := pr.evaluate(&reading{Shape: result.Reply.Shapes[0]})
 		votes := present(after.votes)
 		differs := func(p ml.Prediction) bool { return !slices.Equal(p.Probabilities, votes[0].Probabilities) }
 		return every(votes, hasProbabilities) && slices.ContainsFunc(votes, differs) && !after.disagreesWith(before)
@@ -115,25 +115,25 @@ func UnreadProbabilities(e Evidence) []string {
 }
 
 // keyedPaths returns the paths at or below p of objects of numbers, and of lists of names with scores.
-func (d *detector) keyedPaths(p place) (paths []string) {
-	if p.values == nil || d.budget == 0 || len(p.path) > maxPath {
+func (pr *proposer) keyedPaths(p place) (paths []string) {
+	if p.values == nil || pr.budget == 0 || len(p.path) > maxPath {
 		return nil
 	}
-	d.budget--
+	pr.budget--
 	switch value := p.values[0].(type) {
 	case []any:
 		if len(value) < 2 {
-			return d.keyedPaths(p.item(0))
+			return pr.keyedPaths(p.item(0))
 		}
 		if class, _ := rankedPaths(value[0]); class != "" {
 			return []string{p.path}
 		}
 	case map[string]any:
-		if _, err := (contract.Shape{Probabilities: contract.Path(p.path)}).Extract(d.documents[0]); err == nil {
+		if _, err := (contract.Shape{Probabilities: contract.Path(p.path)}).Extract(pr.documents[0]); err == nil {
 			return []string{p.path}
 		}
 		for _, name := range slices.Sorted(maps.Keys(value)) {
-			paths = append(paths, d.keyedPaths(p.member(name, unnamed))...)
+			paths = append(paths, pr.keyedPaths(p.member(name, unnamed))...)
 		}
 	}
 	return paths
@@ -146,7 +146,7 @@ type classList struct {
 }
 
 // classListIn returns an object's list of two or more distinct classes, if any. It prefers one that fits the card.
-func (d *detector) classListIn(p place, keys []string) (best classList) {
+func (pr *proposer) classListIn(p place, keys []string) (best classList) {
 	for _, key := range keys {
 		if !isClassListKey(ml.ColumnKey(key)) {
 			continue
@@ -155,7 +155,7 @@ func (d *detector) classListIn(p place, keys []string) (best classList) {
 		if len(c.values) > 0 {
 			c.names = namesIn(c.values[0])
 		}
-		isBetter := best.names == nil || d.areClasses(c.names) && !d.areClasses(best.names)
+		isBetter := best.names == nil || pr.areClasses(c.names) && !pr.areClasses(best.names)
 		if c.names != nil && isBetter {
 			best = c
 		}
@@ -182,54 +182,54 @@ func namesIn(value any) (names []string) {
 }
 
 // areClasses reports whether each name is one of the card's classes. While these are unknown, any name may be.
-func (d *detector) areClasses(names []string) bool {
-	isClass := func(name string) bool { return contract.LabelIndex(d.Card.Labels, name) >= 0 }
-	return len(d.Card.Labels) == 0 || every(names, isClass)
+func (e *evaluator) areClasses(names []string) bool {
+	isClass := func(name string) bool { return contract.LabelIndex(e.Card.Labels, name) >= 0 }
+	return len(e.Card.Labels) == 0 || every(names, isClass)
 }
 
 // nameProbabilities makes a list of classes name the probabilities of r. If the app has other names than the card, and
 // always lists them in one order, they are paired with the classes.
-func (d *detector) nameProbabilities(r *reading, list classList) {
-	answers, classes := present(r.answers), d.Card.Labels
+func (pr *proposer) nameProbabilities(r *reading, list classList) {
+	answers, classes := present(r.answers), pr.Card.Labels
 	if list.names == nil || answers == nil || len(answers[0].Scores) != len(list.names) {
 		return
 	}
 	if strings.HasPrefix(r.Probabilities.String()+"[", list.path+"[") {
 		return // a list cannot name itself
 	}
-	isKnown := d.areClasses(list.names) || d.Stated.Values != nil
+	isKnown := pr.areClasses(list.names) || pr.Stated.Values != nil
 	if !isKnown && !r.Prediction.IsZero() {
 		return // settleProbabilities checks their order against the prediction
 	}
 	r.Classes = contract.Path(list.path)
 	isConstant := every(list.values, func(value any) bool { return slices.Equal(namesIn(value), list.names) })
 	if !isKnown && isConstant && len(list.names) == len(classes) {
-		r.Values = d.pairClasses(*r, list.names)
+		r.Values = pr.pairClasses(*r, list.names)
 		r.warning = "the server has other names for the classes, so their pairing is a guess. " +
 			"Confirm or change it with " + contract.Settings{Values: r.Values.String()}.Flags()
 	}
-	d.evaluate(r)
+	pr.evaluate(r)
 }
 
 // pairClasses pairs an app's names with the card's classes by position, unless the labelled samples rule that out.
-func (d *detector) pairClasses(r reading, names []string) contract.ValueMap {
+func (pr *proposer) pairClasses(r reading, names []string) contract.ValueMap {
 	with := func(classes []string) *reading {
 		paired := r
 		for i, name := range names {
 			paired.Values = append(paired.Values, contract.Mapping{Value: name, Class: classes[i]})
 		}
-		return d.evaluate(&paired)
+		return pr.evaluate(&paired)
 	}
-	byPosition := with(d.Card.Labels)
+	byPosition := with(pr.Card.Labels)
 	var predicted, truth []int
-	for i, s := range d.Samples {
+	for i, s := range pr.Samples {
 		if p := byPosition.votes[i]; p != nil && s.Target != nil {
 			predicted = append(predicted, p.Label)
 			truth = append(truth, s.Target.Label)
 		}
 	}
 	order, _ := MatchClasses(predicted, truth, len(names))
-	if byTargets := with(table.Pick(d.Card.Labels, order)); d.clearlyBeats(byTargets, byPosition) {
+	if byTargets := with(table.Pick(pr.Card.Labels, order)); pr.clearlyBeats(byTargets, byPosition) {
 		return byTargets.Values
 	}
 	return byPosition.Values
@@ -237,7 +237,7 @@ func (d *detector) pairClasses(r reading, names []string) contract.ValueMap {
 
 // settleProbabilities checks the probabilities against the predicted classes, and drops them if these contradict each
 // other, unless they were stated. It returns a warning, or "".
-func (d *detector) settleProbabilities(r *reading) string {
+func (c chooser) settleProbabilities(r *reading) string {
 	var votes, named []ml.Prediction // whose probabilities are matched to the classes by position, and by name
 	hasAny := false
 	for i, p := range r.votes {
@@ -251,17 +251,17 @@ func (d *detector) settleProbabilities(r *reading) string {
 			named = append(named, *p)
 		}
 	}
-	isStated := !d.Stated.Probabilities.IsZero()
-	isWrong := !d.Card.TakesFile() && (contradict(votes) || contradict(named))
+	isStated := !c.Stated.Probabilities.IsZero()
+	isWrong := !c.Card.TakesFile() && (contradict(votes) || contradict(named))
 	advice := "Give the order of its probabilities with" +
-		cmp.Or(shell.Flag("label-names", strings.Join(scoreOrder(votes, d.Card.Labels), ",")), " --label-names")
+		cmp.Or(shell.Flag("label-names", strings.Join(scoreOrder(votes, c.Card.Labels), ",")), " --label-names")
 	if votes == nil {
 		advice = "Check how the app names them"
 	}
 	isMostProbable := func(p ml.Prediction) bool { return p.Probabilities[p.Label] == slices.Max(p.Probabilities) }
-	isVerifiable := d.Stated.Prediction.IsZero() && d.Stated.Values == nil // else there may be few samples
+	isVerifiable := c.Stated.Prediction.IsZero() && c.Stated.Values == nil // else there may be few samples
 	switch {
-	case isStated && !hasAny && len(d.Card.Labels) > 0:
+	case isStated && !hasAny && len(c.Card.Labels) > 0:
 		return "--reply-probabilities selects no probabilities of the classes in the test replies, so only the class counts"
 	case isStated && isWrong:
 		return "the server's probabilities contradict the class that it predicts. " + advice

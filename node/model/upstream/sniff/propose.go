@@ -15,6 +15,8 @@ import (
 
 const maxDepth, maxPath = 12, 500 // of a place that is visited
 
+const maxValues = 300 // that one walk visits in a reply
+
 // A place is one location in the JSON of all samples.
 type place struct {
 	path    string
@@ -75,16 +77,27 @@ func ofType[T any](values []any) (found []T) {
 	return found
 }
 
+// A proposer walks through the replies, and proposes readings by the names and the shapes that it finds.
+type proposer struct {
+	*evaluator
+	budget int // how many more values may be visited
+}
+
+func newProposer(e *evaluator) *proposer {
+	return &proposer{evaluator: e, budget: maxValues}
+}
+
 // readings returns all ways to read the samples that the stated settings allow, the most likely first.
-func (d *detector) readings() []*reading {
+func (e *evaluator) readings() []*reading {
 	root := place{path: "$", errors: errorFields("$")}
-	for _, document := range d.documents {
+	for _, document := range e.documents {
 		root.values = append(root.values, document.Value)
 	}
-	if len(d.Samples) > 0 && d.Samples[0].Reply.Outputs != nil {
-		return d.applyStated(d.proposeOutputs(root, d.Samples[0].Reply.Outputs))
+	pr := newProposer(e)
+	if len(e.Samples) > 0 && e.Samples[0].Reply.Outputs != nil {
+		return pr.applyStated(pr.proposeOutputs(root, e.Samples[0].Reply.Outputs))
 	}
-	return d.applyStated(d.propose(root))
+	return pr.applyStated(pr.propose(root))
 }
 
 func errorFields(path string) []contract.Selector {
@@ -92,51 +105,51 @@ func errorFields(path string) []contract.Selector {
 }
 
 // propose returns the readings of the values at a place, the most likely first.
-func (d *detector) propose(p place) []*reading {
-	if len(p.values) == 0 || d.budget == 0 || p.depth > maxDepth || len(p.path) > maxPath {
+func (pr *proposer) propose(p place) []*reading {
+	if len(p.values) == 0 || pr.budget == 0 || p.depth > maxDepth || len(p.path) > maxPath {
 		return nil
 	}
-	d.budget--
+	pr.budget--
 	switch first := p.values[0].(type) {
 	case nil:
 		return nil
 	case []any:
-		return d.proposeList(p)
+		return pr.proposeList(p)
 	case map[string]any:
-		return d.proposeObject(p, first)
+		return pr.proposeObject(p, first)
 	}
-	return d.interpret(d.newReading(p, contract.Shape{Prediction: contract.Path(p.path)}))
+	return pr.interpret(pr.newReading(p, contract.Shape{Prediction: contract.Path(p.path)}))
 }
 
-func (d *detector) newReading(p place, shape contract.Shape) *reading {
-	shape.Meaning = d.Stated.Meaning
-	shape.Order = d.Stated.Values.Order()
+func (e *evaluator) newReading(p place, shape contract.Shape) *reading {
+	shape.Meaning = e.Stated.Meaning
+	shape.Order = e.Stated.Values.Order()
 	shape.Errors = p.errors
-	return d.evaluate(&reading{Shape: shape, key: p.key, rank: p.rank, isAside: p.isAside})
+	return e.evaluate(&reading{Shape: shape, key: p.key, rank: p.rank, isAside: p.isAside})
 }
 
-func (d *detector) proposeObject(p place, first map[string]any) []*reading {
+func (pr *proposer) proposeObject(p place, first map[string]any) []*reading {
 	if p.depth > 0 {
 		p.errors = slices.Concat(p.errors, errorFields(p.path))
 	}
-	whole := d.asProbabilities(p)
-	if whole != nil && len(d.Card.Labels) > 0 && whole.fits() {
+	whole := pr.asProbabilities(p)
+	if whole != nil && len(pr.Card.Labels) > 0 && whole.fits() {
 		return []*reading{whole} // even if a class has the name of a usual key, such as ok or result
 	}
 	names := slices.Sorted(maps.Keys(first))
-	isDistribution := whole != nil && d.Card.Number == nil && addsUp(whole) && !slices.ContainsFunc(names, isMetadataKey)
-	probabilities := d.probabilitiesIn(p, names)
-	classes := d.classListIn(p, names)
+	isDistribution := whole != nil && pr.Card.Number == nil && addsUp(whole) && !slices.ContainsFunc(names, isMetadataKey)
+	probabilities := pr.probabilitiesIn(p, names)
+	classes := pr.classListIn(p, names)
 	var members []member
-	for _, key := range rankKeys(names, d.Card, isDistribution) {
+	for _, key := range rankKeys(names, pr.Card, isDistribution) {
 		if probabilities != nil && key.name == classes.key {
 			continue // the list names the probabilities, so its first class need not be the prediction
 		}
-		if readings := d.propose(p.member(key.name, key.rank)); readings != nil {
+		if readings := pr.propose(p.member(key.name, key.rank)); readings != nil {
 			members = append(members, member{rankedKey: key, readings: readings})
 		}
 	}
-	all := d.arrange(members)
+	all := pr.arrange(members)
 	hasNamed := slices.ContainsFunc(all, func(r *reading) bool { return r.rank != unnamed })
 	if !hasNamed && probabilities != nil {
 		all = slices.Insert(all, 0, probabilities)
@@ -153,7 +166,7 @@ func (d *detector) proposeObject(p place, first map[string]any) []*reading {
 		if _, ok := first["trained"]; ok {
 			r.Trained = contract.Path(p.path + ".trained")
 		}
-		d.nameProbabilities(d.evaluate(r), classes)
+		pr.nameProbabilities(pr.evaluate(r), classes)
 	}
 	return all
 }
@@ -167,7 +180,7 @@ type member struct {
 // arrange returns the readings of an object's members in the order of their keys. Among the keys that say little, a
 // value that is no vote comes last. Once a named field has values that are no votes, the later
 // ones lose their name: its unknown class may mean that their indexes are of another task.
-func (d *detector) arrange(members []member) (all []*reading) {
+func (pr *proposer) arrange(members []member) (all []*reading) {
 	const vote, noVote = 1, 2
 	position := func(m member) int {
 		switch best := m.readings[0]; {
@@ -185,7 +198,7 @@ func (d *detector) arrange(members []member) (all []*reading) {
 	isFound := false
 	for _, m := range members {
 		for _, r := range m.readings {
-			if !isFound && misfit != nil && !d.mayReplace(r, misfit) {
+			if !isFound && misfit != nil && !pr.mayReplace(r, misfit) {
 				r.rank = unnamed
 			}
 			isFound = isFound || r.isUsable()
@@ -199,22 +212,22 @@ func (d *detector) arrange(members []member) (all []*reading) {
 }
 
 // mayReplace reports whether r may be the prediction, although a field with a better name has no votes.
-func (d *detector) mayReplace(r, misfit *reading) bool {
+func (pr *proposer) mayReplace(r, misfit *reading) bool {
 	isForDisplay := every(present(misfit.answers), func(a contract.RawPrediction) bool { return a.IsText })
 	isStatus := r.rank != explicit && misfit.varies() && !r.varies()
 	misfitIsStatus := misfit.rank == vague && !misfit.varies()
-	isDecision := d.Card.Number == nil && r.varies() && !d.isScore(r)
+	isDecision := pr.Card.Number == nil && r.varies() && !pr.isScore(r)
 	if misfitIsStatus && isDecision {
 		return true
 	}
 	if !isForDisplay || isStatus {
 		return false
 	}
-	isClass := func(label string) bool { return slices.Contains(d.Card.Labels, label) }
-	return d.Card.Number != nil || r.isTwoSided || every(r.labels(), isClass)
+	isClass := func(label string) bool { return slices.Contains(pr.Card.Labels, label) }
+	return pr.Card.Number != nil || r.isTwoSided || every(r.labels(), isClass)
 }
 
-func (d *detector) proposeList(p place) []*reading {
+func (pr *proposer) proposeList(p place) []*reading {
 	lists := ofType[[]any](p.values)
 	hasOneItem := func(list []any) bool { return len(list) == 1 }
 	switch {
@@ -223,9 +236,9 @@ func (d *detector) proposeList(p place) []*reading {
 	case every(lists, hasOneItem) && contract.Scalar(lists[0][0]) != "":
 		only := p.item(0)
 		only.path = p.path // selectors unwrap it, and a longer list is then no vote
-		return d.propose(only)
-	case every(lists, hasOneItem), d.startsWithLabel(lists):
-		return d.propose(p.item(0))
+		return pr.propose(only)
+	case every(lists, hasOneItem), pr.startsWithLabel(lists):
+		return pr.propose(p.item(0))
 	}
 	items := slices.Concat(lists...)
 	shape := contract.Shape{Probabilities: contract.Path(p.path)}
@@ -235,16 +248,16 @@ func (d *detector) proposeList(p place) []*reading {
 		shape.Probabilities = contract.Path(p.path + "[*]" + score)
 	} else if mayBeRows || !every(lists[0], isNumber) {
 		p.rank = unnamed
-		return slices.Concat(d.propose(p.item(0)), d.propose(p.item(1)))
+		return slices.Concat(pr.propose(p.item(0)), pr.propose(p.item(1)))
 	}
-	return []*reading{d.newReading(p, shape)}
+	return []*reading{pr.newReading(p, shape)}
 }
 
 // startsWithLabel reports whether the first item of each list is the prediction. That is so for a class with its score,
 // as in ["cat",0.9] or [1,0.9], and for an image model's list of classes, as in ["cat","dog"].
-func (d *detector) startsWithLabel(lists [][]any) bool {
+func (pr *proposer) startsWithLabel(lists [][]any) bool {
 	name, isName := lists[0][0].(string)
-	if isName && d.Card.TakesFile() && d.areClasses([]string{name}) {
+	if isName && pr.Card.TakesFile() && pr.areClasses([]string{name}) {
 		return true
 	}
 	isPair := false

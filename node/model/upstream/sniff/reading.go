@@ -26,19 +26,33 @@ type reading struct {
 	err     error                     // of the first sample that is no vote
 }
 
+// An evaluator applies readings to the samples, and says what their values are. It does not change.
+type evaluator struct {
+	Evidence
+	documents []contract.Document // one for each sample
+}
+
+func newEvaluator(evidence Evidence) *evaluator {
+	e := &evaluator{Evidence: evidence}
+	for _, s := range evidence.Samples {
+		e.documents = append(e.documents, contract.NewDocument(s.Reply, evidence.Card))
+	}
+	return e
+}
+
 // evaluate applies r to the samples, and returns it.
-func (d *detector) evaluate(r *reading) *reading {
-	r.answers = make([]*contract.RawPrediction, len(d.documents))
-	r.votes = make([]*ml.Prediction, len(d.documents))
+func (e *evaluator) evaluate(r *reading) *reading {
+	r.answers = make([]*contract.RawPrediction, len(e.documents))
+	r.votes = make([]*ml.Prediction, len(e.documents))
 	r.err = nil
-	for i, document := range d.documents {
+	for i, document := range e.documents {
 		var p ml.Prediction
 		a, err := r.Extract(document)
 		if err == nil {
 			r.answers[i] = &a
 		}
-		if err == nil && d.Card.HasTarget() {
-			p, err = r.Vote(a, d.Card)
+		if err == nil && e.Card.HasTarget() {
+			p, err = r.Vote(a, e.Card)
 		}
 		if err == nil {
 			r.votes[i] = &p
@@ -120,29 +134,29 @@ func (r *reading) disagreesWith(other *reading) bool {
 }
 
 // isScore reports whether r derives the class from probabilities, and so cannot know the app's own threshold.
-func (d *detector) isScore(r *reading) bool {
-	return d.Card.Number == nil && (r.Scale != 0 || r.Prediction.IsZero())
+func (e *evaluator) isScore(r *reading) bool {
+	return e.Card.Number == nil && (r.Scale != 0 || r.Prediction.IsZero())
 }
 
 // hasClassNames reports whether all values are words that name a class.
-func (d *detector) hasClassNames(r *reading) bool {
+func (e *evaluator) hasClassNames(r *reading) bool {
 	return every(present(r.answers), func(a contract.RawPrediction) bool {
-		return a.IsText && !contract.IsNumber(a.Label) && contract.OnlyMatch(d.Card.Labels, a.Label, strings.ToLower) >= 0
+		return a.IsText && !contract.IsNumber(a.Label) && contract.OnlyMatch(e.Card.Labels, a.Label, strings.ToLower) >= 0
 	})
 }
 
 // isEcho reports whether a field repeats a feature.
-func (d *detector) isEcho(r *reading) bool {
-	if d.Card.Find(r.key) >= 0 {
+func (e *evaluator) isEcho(r *reading) bool {
+	if e.Card.Find(r.key) >= 0 {
 		return true
 	}
 	if !r.varies() {
 		return false
 	}
-	for j := range d.Samples[0].Row {
+	for j := range e.Samples[0].Row {
 		isEqual := true
 		for i, a := range r.answers {
-			isEqual = isEqual && (a == nil || strings.EqualFold(ml.Parse(a.Label).String(), d.Samples[i].Row[j].String()))
+			isEqual = isEqual && (a == nil || strings.EqualFold(ml.Parse(a.Label).String(), e.Samples[i].Row[j].String()))
 		}
 		if isEqual {
 			return true
@@ -153,11 +167,11 @@ func (d *detector) isEcho(r *reading) bool {
 
 // advised returns settings that select r, in the form to propose. Probabilities get their own flag, since the apps of
 // a vote share the flags, and --reply would silence those that return a class. It needs that no field has the class.
-func (d *detector) advised(s contract.Settings, r *reading) contract.Settings {
-	if !r.Prediction.IsZero() || !d.Stated.Prediction.IsZero() || !d.Stated.Probabilities.IsZero() {
+func (e *evaluator) advised(s contract.Settings, r *reading) contract.Settings {
+	if !r.Prediction.IsZero() || !e.Stated.Prediction.IsZero() || !e.Stated.Probabilities.IsZero() {
 		return s
 	}
-	if !slices.ContainsFunc(newDetector(d.Evidence).readings(), d.mayBeDecision) {
+	if !slices.ContainsFunc(e.readings(), e.mayBeDecision) {
 		s.Probabilities = s.Prediction
 		s.Prediction = ""
 	}
@@ -165,12 +179,12 @@ func (d *detector) advised(s contract.Settings, r *reading) contract.Settings {
 }
 
 // settings returns the flags that select r.
-func (d *detector) settings(r *reading) contract.Settings {
+func (e *evaluator) settings(r *reading) contract.Settings {
 	s := contract.Settings{Prediction: cmp.Or(r.Prediction.String(), r.Probabilities.String())}
 	if !r.isTwoSided {
 		return s
 	}
-	negative, positive := d.Card.Labels[0], d.Card.Labels[1]
+	negative, positive := e.Card.Labels[0], e.Card.Labels[1]
 	if r.Positive == negative {
 		negative, positive = positive, negative
 	}

@@ -25,60 +25,63 @@ type Suggestion struct {
 	reading *reading
 }
 
+// A suggester completes and ranks the settings that an owner could state.
+type suggester struct{ *evaluator }
+
 // Suggest returns settings for the fields and texts that differ between the replies, the most plausible first. It
 // keeps what is stated.
 func Suggest(e Evidence, stated contract.Settings) (all []Suggestion) {
-	d := newDetector(e)
+	sg := suggester{newEvaluator(e)}
 	tried := map[string]bool{}
-	for _, selector := range d.selectors() {
+	for _, selector := range sg.selectors() {
 		if tried[selector] {
 			continue
 		}
 		tried[selector] = true
 		stated.Prediction = selector
-		s, ok := d.complete(stated)
+		s, ok := sg.complete(stated)
 		if !ok {
 			continue
 		}
-		i := slices.IndexFunc(all, func(other Suggestion) bool { return d.isSamePlace(s, other) })
+		i := slices.IndexFunc(all, func(other Suggestion) bool { return sg.isSamePlace(s, other) })
 		if i < 0 {
 			all = append(all, s)
-		} else if s.ToDo == "" && !d.agree(s, all[i]) && d.compare(s, all[i]) < 0 {
+		} else if s.ToDo == "" && !sg.agree(s, all[i]) && sg.compare(s, all[i]) < 0 {
 			all[i] = s
 		}
 	}
 	for i, s := range all {
 		isOpen := s.ToDo != "" && s.reading.Values != nil
-		isWeak := len(all) > 1 && s.reading.Values != nil && !d.clearlyBeatsChance(s.reading)
-		all[i].IsInDoubt = isOpen || isWeak || d.followsOneInput(s.reading)
+		isWeak := len(all) > 1 && s.reading.Values != nil && !sg.clearlyBeatsChance(s.reading)
+		all[i].IsInDoubt = isOpen || isWeak || sg.followsOneInput(s.reading)
 	}
 	// The loss does not rank them: on training rows, an overfitted member beats the ensemble that the app reports.
-	slices.SortStableFunc(all, func(a, b Suggestion) int { return cmp.Or(d.penalty(a)-d.penalty(b), d.doubtRank(a)-d.doubtRank(b)) })
+	slices.SortStableFunc(all, func(a, b Suggestion) int { return cmp.Or(sg.penalty(a)-sg.penalty(b), sg.doubtRank(a)-sg.doubtRank(b)) })
 	for i := 1; i < len(all); i++ {
-		all[i].IsRival = d.isRivalSuggestion(all[i], all[:i])
+		all[i].IsRival = sg.isRivalSuggestion(all[i], all[:i])
 	}
 	for i, s := range all {
-		all[i].Settings = d.advised(s.Settings, s.reading)
+		all[i].Settings = sg.advised(s.Settings, s.reading)
 	}
 	return all
 }
 
 // penalty puts the app's own decision before a probability, unless it is no better than chance.
-func (d *detector) penalty(s Suggestion) (n int) {
-	isTested := s.Rows > 0 || s.reading.Values != nil && slices.ContainsFunc(d.Samples, func(x Sample) bool { return x.Target != nil })
-	if isTested && !d.beatsChance(s.reading) {
+func (sg suggester) penalty(s Suggestion) (n int) {
+	isTested := s.Rows > 0 || s.reading.Values != nil && slices.ContainsFunc(sg.Samples, func(x Sample) bool { return x.Target != nil })
+	if isTested && !sg.beatsChance(s.reading) {
 		n += 2
 	}
-	if d.isScore(s.reading) {
+	if sg.isScore(s.reading) {
 		n++
 	}
 	return n
 }
 
 // doubtRank orders suggestions of equal penalty. What may be an input comes last.
-func (d *detector) doubtRank(s Suggestion) int {
+func (sg suggester) doubtRank(s Suggestion) int {
 	switch {
-	case d.followsOneInput(s.reading):
+	case sg.followsOneInput(s.reading):
 		return 2
 	case s.IsInDoubt:
 		return 1
@@ -88,16 +91,16 @@ func (d *detector) doubtRank(s Suggestion) int {
 
 // followsOneInput reports whether the values of r pair off with those of a feature, as "male" does with 1. It may be
 // that feature in other words, or the prediction of a model that relies on it.
-func (d *detector) followsOneInput(r *reading) bool {
+func (sg suggester) followsOneInput(r *reading) bool {
 	values := len(r.distinct())
-	if values > len(d.Card.Labels) || len(r.labels()) < 2*values {
+	if values > len(sg.Card.Labels) || len(r.labels()) < 2*values {
 		return false
 	}
-	for j := range d.Samples[0].Row {
+	for j := range sg.Samples[0].Row {
 		inputs, pairs := map[string]bool{}, map[[2]string]bool{}
 		for i, a := range r.answers {
 			if a != nil {
-				input := d.Samples[i].Row[j].String()
+				input := sg.Samples[i].Row[j].String()
 				inputs[input] = true
 				pairs[[2]string{input, a.Label}] = true
 			}
@@ -110,38 +113,38 @@ func (d *detector) followsOneInput(r *reading) bool {
 }
 
 // compare orders two ways to read the same text, the better first.
-func (d *detector) compare(a, b Suggestion) int {
-	return cmp.Or(d.penalty(a)-d.penalty(b), b.Rows-a.Rows, cmp.Compare(a.Loss, b.Loss))
+func (sg suggester) compare(a, b Suggestion) int {
+	return cmp.Or(sg.penalty(a)-sg.penalty(b), b.Rows-a.Rows, cmp.Compare(a.Loss, b.Loss))
 }
 
 // isRivalSuggestion reports whether s seems to be another model's prediction than the earlier ones. The same class names
 // in two places are, even if they agree on these few rows.
-func (d *detector) isRivalSuggestion(s Suggestion, earlier []Suggestion) bool {
+func (sg suggester) isRivalSuggestion(s Suggestion, earlier []Suggestion) bool {
 	hasSameValues := func(other Suggestion) bool { return slices.Equal(s.Examples, other.Examples) }
-	if d.Card.Number == nil && !d.isScore(s.reading) && slices.ContainsFunc(earlier, hasSameValues) {
+	if sg.Card.Number == nil && !sg.isScore(s.reading) && slices.ContainsFunc(earlier, hasSameValues) {
 		return true
 	}
-	return d.penalty(s) == d.penalty(earlier[0]) && (!d.agree(s, earlier[0]) || d.followsOneInput(earlier[0].reading))
+	return sg.penalty(s) == sg.penalty(earlier[0]) && (!sg.agree(s, earlier[0]) || sg.followsOneInput(earlier[0].reading))
 }
 
-func (d *detector) agree(a, b Suggestion) bool {
-	if !d.Card.HasTarget() || a.reading.Values == nil && a.ToDo != "" {
+func (sg suggester) agree(a, b Suggestion) bool {
+	if !sg.Card.HasTarget() || a.reading.Values == nil && a.ToDo != "" {
 		return slices.Equal(a.Examples, b.Examples)
 	}
-	return d.isScore(a.reading) == d.isScore(b.reading) && !a.reading.disagreesWith(b.reading)
+	return sg.isScore(a.reading) == sg.isScore(b.reading) && !a.reading.disagreesWith(b.reading)
 }
 
 // isSamePlace reports whether two suggestions read the same part of the replies.
-func (d *detector) isSamePlace(a, b Suggestion) bool {
+func (sg suggester) isSamePlace(a, b Suggestion) bool {
 	first, second := expressionOf(a), expressionOf(b)
 	if first == nil || second == nil {
-		return first != second && d.agree(a, b) // an expression may find the value of a path
+		return first != second && sg.agree(a, b) // an expression may find the value of a path
 	}
-	overlapping := filter(d.Samples, func(s Sample) bool {
+	overlapping := filter(sg.Samples, func(s Sample) bool {
 		x, y := first.FindStringSubmatchIndex(s.Reply.Text()), second.FindStringSubmatchIndex(s.Reply.Text())
 		return x != nil && y != nil && max(x[2], y[2]) < min(x[3], y[3])
 	})
-	return 2*len(overlapping) >= len(d.Samples)
+	return 2*len(overlapping) >= len(sg.Samples)
 }
 
 // expressionOf returns the regular expression of s, or nil if it has a JSONPath.
@@ -154,17 +157,17 @@ func expressionOf(s Suggestion) *regexp.Regexp {
 }
 
 // selectors returns the values of --reply that are worth trying.
-func (d *detector) selectors() (all []string) {
-	if !d.Stated.Prediction.IsZero() || len(d.Samples) == 0 {
-		return []string{d.Stated.Prediction.String()}
+func (sg suggester) selectors() (all []string) {
+	if !sg.Stated.Prediction.IsZero() || len(sg.Samples) == 0 {
+		return []string{sg.Stated.Prediction.String()}
 	}
-	for _, r := range d.readings() {
-		all = append(all, d.settings(r).Prediction)
+	for _, r := range sg.readings() {
+		all = append(all, sg.settings(r).Prediction)
 	}
 	// An unusual test row may have got an error page. So try all replies, and then each few in a row.
 	const few, maxTries = 4, 4
 	var replies []wire.Reply
-	for _, s := range d.Samples {
+	for _, s := range sg.Samples {
 		replies = append(replies, s.Reply)
 	}
 	all = append(all, patterns(replies)...)
@@ -175,21 +178,20 @@ func (d *detector) selectors() (all []string) {
 }
 
 // read returns the reading that settings lead to, or nil if they are invalid.
-func (d *detector) read(settings contract.Settings) *reading {
+func (sg suggester) read(settings contract.Settings) *reading {
 	stated, err := settings.Parse()
 	if err != nil || stated.Prediction.IsZero() {
 		return nil
 	}
-	other := *d
+	other := *sg.evaluator
 	other.Stated = stated
-	other.budget = maxValues
 	return other.readings()[0]
 }
 
 // complete adds the meaning of the values that settings select. It fails if these do not look like predictions.
-func (d *detector) complete(settings contract.Settings) (s Suggestion, ok bool) {
-	r := d.read(settings)
-	if r == nil || d.isEcho(r) || 4*len(r.labels()) < 3*len(d.Samples) {
+func (sg suggester) complete(settings contract.Settings) (s Suggestion, ok bool) {
+	r := sg.read(settings)
+	if r == nil || sg.isEcho(r) || 4*len(r.labels()) < 3*len(sg.Samples) {
 		return s, false
 	}
 	r.dropErrorMessages()
@@ -203,35 +205,35 @@ func (d *detector) complete(settings contract.Settings) (s Suggestion, ok bool) 
 	case r.problem == contract.ErrAmbiguous.Error():
 		s.Settings.Decimal = "MARK"
 		s.ToDo = "Replace MARK with point or comma, whichever is the app's decimal mark."
-	case d.Card.Number != nil || settings.Values != "":
+	case sg.Card.Number != nil || settings.Values != "":
 		return s, false
-	case len(values) <= len(d.Card.Labels) && !every(values, hasScore):
-		likely, certain := d.mapValues(r, values)
+	case len(values) <= len(sg.Card.Labels) && !every(values, hasScore):
+		likely, certain := sg.mapValues(r, values)
 		s.Settings.Values = likely.String()
 		if !slices.Equal(likely, certain) {
 			if isErrorMessage(settings.Prediction) { // it selects the rest of one
 				return s, false
 			}
-			r = cmp.Or(d.read(s.Settings), r) // its votes compare it with other suggestions
+			r = cmp.Or(sg.read(s.Settings), r) // its votes compare it with other suggestions
 			s.Settings.Values = certain.String()
-			s.ToDo = fmt.Sprintf("Replace each CLASS with one of: %.200s.", strings.Join(d.Card.Labels, ", "))
+			s.ToDo = fmt.Sprintf("Replace each CLASS with one of: %.200s.", strings.Join(sg.Card.Labels, ", "))
 		}
 	default:
-		s.Settings.Values = d.percentOf(settings)
+		s.Settings.Values = sg.percentOf(settings)
 	}
 	if s.reading = r; s.ToDo != "" {
 		return s, true
 	}
-	if s.reading = d.read(s.Settings); s.reading == nil || !s.reading.fits() {
+	if s.reading = sg.read(s.Settings); s.reading == nil || !s.reading.fits() {
 		return s, false
 	}
-	for i, sample := range d.Samples {
+	for i, sample := range sg.Samples {
 		if sample.Target != nil && s.reading.votes[i] != nil {
 			s.Rows++
 		}
 	}
-	s.Loss = d.meanLoss(s.reading.votes)
-	return s, !d.isScore(s.reading) || s.reading.votesVary() // a confidence is never below a half
+	s.Loss = sg.meanLoss(s.reading.votes)
+	return s, !sg.isScore(s.reading) || s.reading.votesVary() // a confidence is never below a half
 }
 
 // isErrorMessage matches the usual ways in which an app prints an exception. The word "error" alone may be a class.
@@ -251,14 +253,14 @@ func (r *reading) dropErrorMessages() {
 var hasScore = regexp.MustCompile(`\d[.,]\d+ ?%|\pL.*\b0\.\d\d`).MatchString
 
 // percentOf returns the value of --reply-values for percentages: those of the second class, unless the table objects.
-func (d *detector) percentOf(settings contract.Settings) string {
-	if len(d.Card.Labels) != 2 {
+func (sg suggester) percentOf(settings contract.Settings) string {
+	if len(sg.Card.Labels) != 2 {
 		return "percent"
 	}
 	ofFirst := settings
-	ofFirst.Values = "percent=" + d.Card.Labels[0]
+	ofFirst.Values = "percent=" + sg.Card.Labels[0]
 	settings.Values = "percent"
-	if d.clearlyBeats(d.read(ofFirst), d.read(settings)) {
+	if sg.clearlyBeats(sg.read(ofFirst), sg.read(settings)) {
 		return ofFirst.Values
 	}
 	return settings.Values
@@ -266,17 +268,17 @@ func (d *detector) percentOf(settings contract.Settings) string {
 
 // mapValues gives each value the class that it coincides with on the labelled samples. certain has CLASS in place of each
 // class that these leave in doubt.
-func (d *detector) mapValues(r *reading, values []string) (likely, certain contract.ValueMap) {
+func (sg suggester) mapValues(r *reading, values []string) (likely, certain contract.ValueMap) {
 	var predicted, truth []int
-	for i, s := range d.Samples {
+	for i, s := range sg.Samples {
 		if a := r.answers[i]; a != nil && s.Target != nil {
 			predicted = append(predicted, slices.Index(values, a.Label))
 			truth = append(truth, s.Target.Label)
 		}
 	}
-	order, _ := MatchClasses(predicted, truth, len(d.Card.Labels))
+	order, _ := MatchClasses(predicted, truth, len(sg.Card.Labels))
 	for i, value := range values {
-		mapping := contract.Mapping{Value: value, Class: d.Card.Labels[order[i]]}
+		mapping := contract.Mapping{Value: value, Class: sg.Card.Labels[order[i]]}
 		likely = append(likely, mapping)
 		if !isClearMatch(i, order, predicted, truth) {
 			mapping.Class = "CLASS"

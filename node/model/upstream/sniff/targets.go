@@ -11,21 +11,21 @@ import (
 
 // clearlyBeats reports whether the table rules out loser in favour of winner. A reading that is merely worse stays: on
 // its training rows, an app's weak model or its deliberate threshold would often lose.
-func (d *detector) clearlyBeats(winner, loser *reading) bool {
-	if d.shareInRange(loser) == 0 && d.shareInRange(winner) >= 0.5 {
+func (e *evaluator) clearlyBeats(winner, loser *reading) bool {
+	if e.shareInRange(loser) == 0 && e.shareInRange(winner) >= 0.5 {
 		return true
 	}
-	return d.winsSignTest(winner.votes, loser.votes) && !d.beatsChance(loser)
+	return e.winsSignTest(winner.votes, loser.votes) && !e.beatsChance(loser)
 }
 
-func (d *detector) hasRange() bool {
-	return d.Card.Number != nil && d.Card.Number.Min < d.Card.Number.Max
+func (e *evaluator) hasRange() bool {
+	return e.Card.Number != nil && e.Card.Number.Min < e.Card.Number.Max
 }
 
 // shareInRange returns the share of votes within the range of a numeric target, or 0 if that is unknown.
-func (d *detector) shareInRange(r *reading) float64 {
-	target, votes := d.Card.Number, present(r.votes)
-	if !d.hasRange() || votes == nil {
+func (e *evaluator) shareInRange(r *reading) float64 {
+	target, votes := e.Card.Number, present(r.votes)
+	if !e.hasRange() || votes == nil {
 		return 0
 	}
 	inside := filter(votes, func(p ml.Prediction) bool { return p.Number >= target.Min && p.Number <= target.Max })
@@ -33,9 +33,9 @@ func (d *detector) shareInRange(r *reading) float64 {
 }
 
 // winsSignTest reports whether a is closer to the targets more often than b, by three standard errors.
-func (d *detector) winsSignTest(a, b []*ml.Prediction) bool {
+func (e *evaluator) winsSignTest(a, b []*ml.Prediction) bool {
 	wins, losses := 0.0, 0.0
-	for i, s := range d.Samples {
+	for i, s := range e.Samples {
 		if s.Target == nil || a[i] == nil || b[i] == nil {
 			continue
 		}
@@ -49,26 +49,26 @@ func (d *detector) winsSignTest(a, b []*ml.Prediction) bool {
 }
 
 // beatsChance reports whether r has a lower loss on the labelled samples than any constant prediction.
-func (d *detector) beatsChance(r *reading) bool {
-	labelled := filter(d.Samples, func(s Sample) bool { return s.Target != nil })
-	own := d.meanLoss(r.votes)
+func (e *evaluator) beatsChance(r *reading) bool {
+	labelled := filter(e.Samples, func(s Sample) bool { return s.Target != nil })
+	own := e.meanLoss(r.votes)
 	return len(labelled) > 0 && every(labelled, func(s Sample) bool {
-		return own < d.meanLoss(slices.Repeat([]*ml.Prediction{s.Target}, len(d.Samples)))
+		return own < e.meanLoss(slices.Repeat([]*ml.Prediction{s.Target}, len(e.Samples)))
 	})
 }
 
 // clearlyBeatsChance reports whether r is more accurate than a guess on class-balanced samples, by two standard errors.
 // A map that is fitted to the samples makes any field a little better than a guess.
-func (d *detector) clearlyBeatsChance(r *reading) bool {
-	n := float64(len(filter(d.Samples, func(s Sample) bool { return s.Target != nil })))
-	chance := 1 / float64(len(d.Card.Labels))
-	return n > 0 && 1-d.meanLoss(r.votes) > chance+2*math.Sqrt(chance*(1-chance)/n)
+func (e *evaluator) clearlyBeatsChance(r *reading) bool {
+	n := float64(len(filter(e.Samples, func(s Sample) bool { return s.Target != nil })))
+	chance := 1 / float64(len(e.Card.Labels))
+	return n > 0 && 1-e.meanLoss(r.votes) > chance+2*math.Sqrt(chance*(1-chance)/n)
 }
 
 // meanLoss returns the error rate or the MAE on the labelled samples, or 0 without any.
-func (d *detector) meanLoss(votes []*ml.Prediction) float64 {
+func (e *evaluator) meanLoss(votes []*ml.Prediction) float64 {
 	sum, n := 0.0, 0.0
-	for i, s := range d.Samples {
+	for i, s := range e.Samples {
 		if s.Target != nil && votes[i] != nil {
 			sum += Loss(*votes[i], s.Target)
 			n++
