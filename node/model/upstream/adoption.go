@@ -36,7 +36,8 @@ func (a Adoption) Apply(ctx context.Context, own ml.Nameless) ml.Model {
 		return nil
 	}
 	named := withNamesOf(ctx, own, a.Card)
-	earlier := Teammate{Card: a.Card.Canonical(), Predict: func(context.Context, []ml.Row) ([]ml.Prediction, error) { return a.Answers, nil }}
+	recorded := func(context.Context, []ml.Row) ([]ml.Prediction, error) { return a.Answers, nil }
+	earlier := Teammate{Card: a.Card.Canonical(), Predict: recorded}
 	if dependsOnOrder(ctx, own.Card(), named) && compare(ctx, named, earlier) != ordering.Right {
 		return nil
 	}

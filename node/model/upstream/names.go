@@ -34,7 +34,8 @@ const namingAdvice = "Give them in your model's order with --feature-names"
 // A model that gets its columns in the wrong order fails silently, so Adopt compares its predictions with the teammate's.
 // It rejects the names if another column order is clearly better, and warns if the order cannot be confirmed.
 func Adopt(ctx context.Context, own ml.Nameless, mates []Teammate) (named ml.Model, note string) {
-	before, compared := own.Card(), 0
+	before := own.Card()
+	compared := 0
 	var unconfirmed []Teammate
 	wrong := map[string]bool{} // column orders found to be wrong, as comma-separated names
 	for _, mate := range mates {
@@ -55,15 +56,20 @@ func Adopt(ctx context.Context, own ml.Nameless, mates []Teammate) (named ml.Mod
 		named := withNamesOf(ctx, own, mate.Card)
 		after := named.Card()
 		if naming.IsNumbered(after.Columns) && !naming.IsNumbered(mate.Card.Columns) {
-			note = cmp.Or(note, fmt.Sprintf("it does not vote: its %d features have no names, and those of %s do not fit. %s", len(after.Columns), mate.Name, namingAdvice))
+			const text = "it does not vote: its %d features have no names, and those of %s do not fit. %s"
+			note = cmp.Or(note, fmt.Sprintf(text, len(after.Columns), mate.Name, namingAdvice))
 		}
-		if reflect.DeepEqual(after, before) || len(mate.Card.Columns) > 0 && naming.CountCommon(after.Columns, mate.Card.Columns) == 0 {
-			continue // the teammate's card adds no names, or describes a different task
+		addsNoNames := reflect.DeepEqual(after, before)
+		isOtherTask := len(mate.Card.Columns) > 0 && naming.CountCommon(after.Columns, mate.Card.Columns) == 0
+		if addsNoNames || isOtherTask {
+			continue
 		}
 		if !dependsOnOrder(ctx, before, named) {
 			return named, adoptionNote(mate.Name, before, named)
 		}
-		if compared++; compared <= maxCompared && (irisModel == nil || !naming.SameOrder(irisModel.Card().Columns, after.Columns)) {
+		compared++
+		isTriedAsIris := irisModel != nil && naming.SameOrder(irisModel.Card().Columns, after.Columns)
+		if compared <= maxCompared && !isTriedAsIris {
 			found = compare(ctx, named, mate)
 		}
 		switch found {
@@ -133,7 +139,8 @@ func adoptionNote(from string, before ml.Card, named ml.Model) string {
 		if len(names) > 8 {
 			names = append(names[:8], "...")
 		}
-		notes = append(notes, fmt.Sprintf("assuming the feature order of %s: %s. To change it, use --feature-names", from, strings.Join(names, ", ")))
+		const text = "assuming the feature order of %s: %s. To change it, use --feature-names"
+		notes = append(notes, fmt.Sprintf(text, from, strings.Join(names, ", ")))
 	}
 	if !slices.Equal(before.Labels, after.Labels) {
 		if s, ok := named.(*Server); ok && s.Detected().ClassNote() != "" {

@@ -39,11 +39,11 @@ func (d *Detected) formOf(j int, c ml.Column) contract.Form {
 		return form
 	}
 	training := d.known.Training
-	isAfterTypeTrial := d.forms != nil // so the names came later
+	isNamedAfterTrial := d.forms != nil // the trial of types has set a form for each Boolean column that it knew
 	switch {
 	case d.Form == contract.AsParsed, d.Form == contract.AsText && training.mayBeText(c):
 		return d.Form
-	case training.table == nil && table.AreBools(c.Values) && isAfterTypeTrial && !d.Declares(j):
+	case training.table == nil && table.AreBools(c.Values) && isNamedAfterTrial && !d.Declares(j):
 		return contract.AsParsed
 	case training.table == nil && c.Values != nil: // as the teammate's card spells its categories
 		return contract.AsTrimmed

@@ -36,7 +36,7 @@ type verification struct {
 
 	forms   map[string]contract.Form // overrides Candidate.Form, by column name; see verifyTypes
 	untried []string                 // columns with several possible forms, which an inspection has not tested
-	untyped []string                 // numeric columns that the server seems to take for categories, of a type that only a table could tell
+	untyped []string                 // numeric columns that seem to be categories, whose type only a table could tell
 }
 
 // verify completes the verification. The most important checks come first, since a slow server may not get through all.

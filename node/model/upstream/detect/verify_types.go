@@ -40,7 +40,8 @@ type columnTrial struct {
 	isCategorical bool            // the column is numeric, but the server accepts any text in it
 	hasEffect     bool            // some cell has changed a prediction
 
-	gains map[contract.Form]float64 // by how much each form lowers the error on training rows; nil until the search finds a difference
+	// gains says by how much each form lowers the error on training rows. It is nil until the search finds a difference.
+	gains map[contract.Form]float64
 }
 
 // verifyTypes sets p.forms and p.untyped. Without evidence, a column goes AsParsed if the server accepts that.

@@ -30,7 +30,7 @@ func (d *Detected) Warnings() []string {
 	return notes
 }
 
-// findings returns the warnings with any secrets that the app has quoted.
+// findings returns the warnings before secrets are hidden in them.
 func (d *Detected) findings() (notes []string) {
 	r := d.reading()
 	if r.Reply.Problem != "" {

@@ -60,7 +60,12 @@ func WithForm(form contract.Form, all []Candidate) []Candidate {
 	return all
 }
 
-var schemaTypes = map[string]ml.Type{"boolean": ml.TypeBool, "integer": ml.TypeInteger, "number": ml.TypeFloat, "string": ml.TypeString}
+var schemaTypes = map[string]ml.Type{
+	"boolean": ml.TypeBool,
+	"integer": ml.TypeInteger,
+	"number":  ml.TypeFloat,
+	"string":  ml.TypeString,
+}
 
 // Declares reports whether the server Declares a type for column j.
 func (c Candidate) Declares(j int) bool { return c.DeclaredInput(j, ml.Input{}).Type != ml.TypeAny }
@@ -106,7 +111,8 @@ func (c Candidate) PairColumns(own []ml.Column) []ml.Column {
 		}
 		unused = slices.Delete(unused, k, k+1)
 	}
-	isOptional := func(j int) bool { return c.Fields != nil && !c.Fields[j].Required } // it may be a setting, such as a threshold
+	// An optional input may be a setting, such as a threshold.
+	isOptional := func(j int) bool { return c.Fields != nil && !c.Fields[j].Required }
 	if len(unpaired) == len(unused) && !slices.ContainsFunc(unpaired, isOptional) {
 		for k, j := range unpaired {
 			columns[j] = unused[k]

@@ -82,7 +82,8 @@ func (d *openAPISpec) candidates(path string, o operation, isPost bool, own []ml
 	switch {
 	case ok: // the row goes in the JSON body, so query parameters are only settings
 	case len(inURL) == 1 && d.isContainer(inURL[0].Schema):
-		return []Candidate{{Format: wire.Query{Path: path, Post: isPost, Names: slices.Repeat([]string{inURL[0].Name}, len(own))}}}
+		names := slices.Repeat([]string{inURL[0].Name}, len(own))
+		return []Candidate{{Format: wire.Query{Path: path, Post: isPost, Names: names}}}
 	case len(inURL) > 0:
 		return []Candidate{byName(wire.Query{Path: path, Post: isPost}, d.resolveAll(inURL, nil), own)}
 	}
@@ -93,10 +94,12 @@ func (d *openAPISpec) candidates(path string, o operation, isPost bool, own []ml
 			wrappers = append(wrappers, s.Properties[0].Name)
 			s = d.resolve(s.Properties[0].Schema)
 		case len(s.Properties) > 0:
-			return []Candidate{byName(wire.JSONBody{Path: path, Wrappers: wrappers}, d.resolveAll(s.Properties, s.Required), own)}
+			body := wire.JSONBody{Path: path, Wrappers: wrappers}
+			return []Candidate{byName(body, d.resolveAll(s.Properties, s.Required), own)}
 		case s.Type == "object": // a dict, or a DataFrame as records or columns
 			values, _ := s.Values.(map[string]any)
-			return []Candidate{withOwnNames(wire.JSONBody{Path: path, Wrappers: wrappers, Lists: values["type"] == "array"}, own)}
+			body := wire.JSONBody{Path: path, Wrappers: wrappers, Lists: values["type"] == "array"}
+			return []Candidate{withOwnNames(body, own)}
 		case s.Items != nil && d.isContainer(*s.Items):
 			wrappers = append(wrappers, "")
 			s = d.resolve(*s.Items)

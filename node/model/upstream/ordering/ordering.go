@@ -94,8 +94,8 @@ func (t Trial) Improve(ctx context.Context, m ml.Model, baseline float64, movabl
 				order = other
 			}
 		}
-		if slices.Equal(from, order) || baseline >= MinCorrelation { // if the order was plausible, more swaps would only fit noise
-			break
+		if slices.Equal(from, order) || baseline >= MinCorrelation {
+			break // if the order was plausible, more swaps would only fit noise
 		}
 		guesses = nil
 	}
