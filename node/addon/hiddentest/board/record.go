@@ -32,7 +32,8 @@ func (k *Scorekeeper) recordResult(m *team.Member, got measurement) {
 // cases: m did not answer; the old score came from m's node, and the new one only from the local copy of its model; or m's
 // model is unchanged and outlastsEdit holds.
 func (k *Scorekeeper) nextResult(m *team.Member, old result, got measurement) result {
-	t, self := k.test, k.team.CurrentView().Self
+	t := k.test
+	self := k.team.CurrentView().Self
 	r := t.stamp(got.result, m)
 	r.Tries = old.Tries
 	isUpgraded := old.Card != r.Card && k.store.predictionsBehind(m.ID, old).Submission.hasCardOf(m)
