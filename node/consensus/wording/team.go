@@ -3,7 +3,6 @@ package wording
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"caucus/internal/advice"
 	"caucus/ml"
@@ -12,7 +11,6 @@ import (
 	"caucus/node/consensus"
 	"caucus/node/note"
 	"caucus/node/team"
-	"caucus/node/team/compare"
 )
 
 // This file has the notes on the team, which predictions, weights, members and leaderboards share.
@@ -54,23 +52,33 @@ func Dispute(v *team.View) note.List {
 
 // Muted names the muted ones among some members. For a single one with swapped classes, it gives that as the cause.
 func Muted(v *team.View, members ...*team.Member) note.List {
+	members = mutedAmong(v, members)
 	var names, refs []string
-	var mismatch compare.Mismatch
 	for _, m := range members {
-		if v.Learned.IsMuted(m) && m.CanVote() {
-			names = append(names, m.Name)
-			refs = append(refs, m.Ref)
-			mismatch = m.Mismatch
-		}
+		names = append(names, m.Name)
+		refs = append(refs, m.Ref)
 	}
 	switch {
-	case names == nil:
+	case len(members) == 0:
 		return nil
-	case len(names) == 1 && mismatch.Swapped:
-		return note.List{muted(v, refs, "members", names, "swap", mismatch.Text)}
+	case isSoleSwap(members):
+		return note.List{muted(v, refs, "members", names, "swap", members[0].Mismatch.Text)}
 	}
 	return note.List{muted(v, refs, "members", names)}
 }
+
+// mutedAmong returns those of some members that could vote, but are muted.
+func mutedAmong(v *team.View, members []*team.Member) (muted []*team.Member) {
+	for _, m := range members {
+		if v.Learned.IsMuted(m) && m.CanVote() {
+			muted = append(muted, m)
+		}
+	}
+	return muted
+}
+
+// isSoleSwap reports whether only one member is muted, and it has swapped classes.
+func isSoleSwap(muted []*team.Member) bool { return len(muted) == 1 && muted[0].Mismatch.Swapped }
 
 // OnMember returns the findings about one member, for a place that already names it.
 func OnMember(v *team.View, m *team.Member) (notes note.List) {
@@ -156,21 +164,33 @@ func otherTable(s subject) note.List {
 // tableDifferences returns the first few differences between the members' tables that affect this prediction.
 func tableDifferences(s subject) (notes note.List) {
 	isHidden := func(column string) bool { return !s.MayName(column) && column != s.View.Self.Target }
-	for _, d := range s.View.Findings() {
+	stated := s.causeOfMuting()
+	for i, d := range s.View.Findings() {
 		if slices.ContainsFunc(d.Columns, isHidden) {
 			continue
 		}
-		if len(notes) < MaxNotes/2 && s.isAffectedBy(d) && !s.isCauseOfMuting(d) {
+		if len(notes) < MaxNotes/2 && s.isAffectedBy(d) && i != stated {
 			notes = append(notes, note.Warning("%s", d.Text).Public())
 		}
 	}
 	return notes
 }
 
-// isCauseOfMuting reports whether the note on muted members states d already.
-func (s subject) isCauseOfMuting(d api.Difference) bool {
-	states := func(n note.Note) bool { return strings.HasPrefix(n.Text, d.Text) }
-	return d.Kind == api.InLabels && slices.ContainsFunc(Muted(s.View, s.mutedVoters()...), states)
+// causeOfMuting returns the index of the finding that the note on muted members states already, or -1.
+func (s subject) causeOfMuting() int {
+	muted := mutedAmong(s.View, s.mutedVoters())
+	if !isSoleSwap(muted) {
+		return -1
+	}
+	// A swap blocks a vote, so it is the first of a member's differences in labels.
+	findings := s.View.Findings()
+	i := slices.IndexFunc(findings, func(d api.Difference) bool {
+		return d.Kind == api.InLabels && slices.Contains(d.Members, muted[0].Name)
+	})
+	if i < 0 || len(findings[i].Members) > 1 { // the note does not name the others
+		return -1
+	}
+	return i
 }
 
 func (s subject) isAffectedBy(d api.Difference) bool {
