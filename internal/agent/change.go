@@ -86,7 +86,8 @@ func (h *runner) watch(ctx context.Context) error {
 			h.Terminal.Say("\nNothing has changed: %v", err)
 			err = api.NewProblem(http.StatusBadRequest, h.files.StripDir(err.Error()), advice.In(err)...)
 		}
-		if c.done <- err; h.node == nil {
+		c.done <- err
+		if h.node == nil {
 			return err
 		}
 	}

@@ -247,7 +247,8 @@ func isAgreed(q *split.ConfirmationError, yes string) bool {
 
 // openTest returns the prepared test of a node, or nil if it has none.
 func openTest(ctx context.Context, c hiddentest.Config, model spec, own ml.Card) (test *split.Test, err error) {
-	switch test = c.Test; {
+	test = c.Test
+	switch {
 	case test != nil:
 		err = test.Prepare(own)
 	case model.Test != "":

@@ -80,7 +80,8 @@ func (h *runner) awaitChange(ctx context.Context) (*change, error) {
 		joining, cancel := h.node.WhileJoining(ctx)
 		c, err := h.owner.await(joining)
 		cancel()
-		if h.settleJoin(); c != nil || err != nil {
+		h.settleJoin()
+		if c != nil || err != nil {
 			return c, err
 		}
 	}

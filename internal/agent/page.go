@@ -78,8 +78,10 @@ func (h *runner) typedBy(to api.Settings) (s settings.Settings, err error) {
 	if s.Label == *now.Label && s.Data+*now.Data == "" { // no data file: a table from a teammate brings its own target
 		s = s.Without(settings.Label)
 	}
-	err = cmp.Or(h.findUploads(&s), checkJoin(to, *now.Name))
-	return s, err
+	if err := h.findUploads(&s); err != nil {
+		return s, err
+	}
+	return s, checkJoin(to, *now.Name)
 }
 
 // findUploads replaces the names of uploads by their paths. So a request cannot name other local files.

@@ -68,35 +68,64 @@ func (p fromParent) idFeatureNames(card ml.Card) (names []string) {
 
 func (p fromParent) lends() bool { return p.file != nil || p.lentCount > 0 }
 
+// read reads what the parent sends before the node starts. It stops at the first error.
 func (s Parent) read(stdin *bufio.Reader) (p fromParent, err error) {
-	line := func(comes bool, to any) error {
-		if !comes {
-			return nil
+	lines := []struct {
+		isSent bool
+		to     any
+	}{
+		{s.Rows, &p.rows},
+		{s.Answers, &p.answers},
+		{s.IDs, &p.ids},
+		{s.Persons, &p.persons},
+		{s.File, &p.file},
+	}
+	for _, line := range lines {
+		if !line.isSent {
+			continue
 		}
-		text, err := stdin.ReadBytes('\n')
-		if err != nil {
-			return err
+		if err := readJSONLine(stdin, line.to); err != nil {
+			return p, err
 		}
-		return json.Unmarshal(text, to)
 	}
-	err = cmp.Or(line(s.Rows, &p.rows), line(s.Answers, &p.answers), line(s.IDs, &p.ids), line(s.Persons, &p.persons), line(s.File, &p.file))
-	if list := os.Getenv(idFeaturesVariable); err == nil && list != "" {
-		err = json.Unmarshal([]byte(list), &p.idFeatures)
-	}
-	if err == nil && s.IDs && len(p.ids) != len(p.rows) {
-		err = fmt.Errorf("there are %d rows, but %d ids", len(p.rows), len(p.ids))
-	}
-	if err == nil && s.Persons && len(p.persons) != len(p.rows) {
-		err = fmt.Errorf("there are %d rows, but persons for %d", len(p.rows), len(p.persons))
-	}
-	for p.lentCount = s.LentRows; err == nil && p.lentCount > 0; {
-		var part json.RawMessage
-		if err = line(true, &part); string(part) == "[]" {
-			break
+	if list := os.Getenv(idFeaturesVariable); list != "" {
+		if err := json.Unmarshal([]byte(list), &p.idFeatures); err != nil {
+			return p, err
 		}
-		p.lentParts = append(p.lentParts, part)
+	}
+	if s.IDs && len(p.ids) != len(p.rows) {
+		return p, fmt.Errorf("there are %d rows, but %d ids", len(p.rows), len(p.ids))
+	}
+	if s.Persons && len(p.persons) != len(p.rows) {
+		return p, fmt.Errorf("there are %d rows, but persons for %d", len(p.rows), len(p.persons))
+	}
+	p.lentCount = s.LentRows
+	if p.lentCount > 0 {
+		p.lentParts, err = readBatches(stdin)
 	}
 	return p, err
+}
+
+// readBatches returns the lines of JSON up to an empty list.
+func readBatches(stdin *bufio.Reader) (batches [][]byte, _ error) {
+	for {
+		var batch json.RawMessage
+		if err := readJSONLine(stdin, &batch); err != nil {
+			return nil, err
+		}
+		if string(batch) == "[]" {
+			return batches, nil
+		}
+		batches = append(batches, batch)
+	}
+}
+
+func readJSONLine(stdin *bufio.Reader, to any) error {
+	line, err := stdin.ReadBytes('\n')
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(line, to)
 }
 
 // table builds a data set from the rows and answers. It goes through CSV, so unusable columns are dropped as for a file.
@@ -180,7 +209,7 @@ func (p fromParent) lentBatches(card ml.Card) func() (input.Rows, error) {
 // happens even if the parent is killed. If the process is still running 3 s later, it calls cleanUp and exits.
 func (p *fromParent) follow(ctx context.Context, stdin *bufio.Reader, sendsHeldOut bool, cleanUp func()) context.Context {
 	readVotes := sync.OnceValue(func() (given heldout.ExternalVotes) {
-		if line, err := stdin.ReadBytes('\n'); err != nil || json.Unmarshal(line, &given) != nil {
+		if err := readJSONLine(stdin, &given); err != nil {
 			given.Votes = nil
 		}
 		return given

@@ -36,7 +36,8 @@ func (h *Host) Preview(ctx context.Context, c settings.Change) (sheet api.Sheet,
 		if err != nil {
 			return sheet, err
 		}
-		if sheet = file.Report(); file.IsCopy() {
+		sheet = file.Report()
+		if file.IsCopy() {
 			return sheet, refuseSettings(typed, file.Name)
 		}
 	}

@@ -95,7 +95,8 @@ func (s *screen) watch(ctx context.Context, changes <-chan change) (*change, err
 		case <-changed:
 			changed = s.Changed()
 		case <-published:
-			if published = s.readEvents(); len(s.pending) == 0 {
+			published = s.readEvents()
+			if len(s.pending) == 0 {
 				continue
 			}
 		case <-refresh:
@@ -229,7 +230,8 @@ func (s *screen) showInvitation(ctx context.Context) {
 	if isWanted && team.Invitation != s.invitation {
 		s.invitation = team.Invitation
 		who := "Teammates paste this to join:"
-		if strings.HasPrefix(link, "http://127.") {
+		isLoopback := strings.HasPrefix(link, "http://127.")
+		if isLoopback {
 			who = "To join from another terminal of this machine, paste this:"
 		}
 		s.Terminal.ShowLine(who, describe.JoinCommand(team.Invitation))
@@ -239,10 +241,10 @@ func (s *screen) showInvitation(ctx context.Context) {
 		if team.InvitationNote != "" {
 			s.Terminal.Show(note.Notice("%s", team.InvitationNote))
 		}
-		if line := caucus.InstallLine(); line != "" && !strings.HasPrefix(link, "http://127.") {
+		if line := caucus.InstallLine(); line != "" && !isLoopback {
 			s.Terminal.ShowLine("They need Caucus first:", line)
 		}
-		if text := s.Status().Network.LinkNote(); text != "" && s.before != nil && !strings.HasPrefix(link, "http://127.") {
+		if text := s.Status().Network.LinkNote(); text != "" && s.before != nil && !isLoopback {
 			s.Terminal.Show(note.Notice("%s", text))
 		}
 	}

@@ -95,8 +95,9 @@ func showOutline(o dataset.Outline, areNamed bool) {
 	} else if areNamed {
 		say("No target. If the file has one, name it with --label.")
 	} else {
-		show(note.Notice("no target was found, so all these columns are sent. If one is the target, name it with --label: " +
-			"an app that reads by position may take it for a feature."))
+		const text = "no target was found, so all these columns are sent. If one is the target, " +
+			"name it with --label: an app that reads by position may take it for a feature."
+		show(note.Notice(text))
 	}
 	showNotes(o.Notes)
 }

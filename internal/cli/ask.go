@@ -114,13 +114,21 @@ func namesModel(arg string) bool {
 	return flags.NamesModel(arg)
 }
 
+// A request gets a reply from a node.
+type request[T any] func(context.Context, *api.Client) (T, error)
+
+// call returns the request that calls a method of the client, such as (*api.Client).Members.
+func call[T any](method func(*api.Client, context.Context) (T, error)) request[T] {
+	return func(ctx context.Context, c *api.Client) (T, error) { return method(c, ctx) }
+}
+
 // ask sends one request to the node, and shows the reply to people or prints it as JSON.
-func ask[T any](cmd *cobra.Command, a *asker, request func(context.Context, *api.Client) (T, error), show func(T)) error {
+func ask[T any](cmd *cobra.Command, a *asker, send request[T], show func(T)) error {
 	c, err := a.client(cmd.Context())
 	if err != nil {
 		return err
 	}
-	reply, err := request(cmd.Context(), c)
+	reply, err := send(cmd.Context(), c)
 	if err != nil {
 		return err
 	}
@@ -136,7 +144,8 @@ func countingFlags(cmd *cobra.Command, o *api.Options) {
 	cmd.Flags().StringVar(&o.Method, "method", "", "Voting `METHOD`: majority (count the classes), soft (average the probabilities), "+
 		"learnt (use weights from validation) or auto (the default weighting)")
 	cmd.Flags().Func("for", "`WHOSE` rows these are: me (your model may get extra weight) or anyone (default: the node's setting)", func(whom string) error {
-		if o.For = whom; whom != api.ForMe && whom != api.ForAnyone {
+		o.For = whom
+		if whom != api.ForMe && whom != api.ForAnyone {
 			return errors.New("use --for me or --for anyone")
 		}
 		return nil

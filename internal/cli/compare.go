@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"context"
 	"fmt"
 	"os"
 
@@ -17,9 +16,7 @@ func compareCommand(a *asker) *cobra.Command {
 		Short: "Compare the members' tables: features, units and classes",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Comparison, error) {
-				return c.Compare(ctx)
-			}, func(c api.Comparison) { showComparison(c, all) })
+			return ask(cmd, a, call((*api.Client).Compare), func(c api.Comparison) { showComparison(c, all) })
 		},
 	}
 	cmd.Flags().BoolVar(&all, "all", false, "Show every column and mismatch, also of a wide table")

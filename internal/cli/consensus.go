@@ -173,7 +173,8 @@ func showConsensus(c api.Consensus) {
 
 // showAnswer prints the label. It adds the target's name on a terminal, but not for scripts.
 func showAnswer(target, label string) {
-	if label = cmp.Or(label, "unsure"); stdoutIsTerminal() {
+	label = cmp.Or(label, "unsure")
+	if stdoutIsTerminal() {
 		label = withTarget(target, label)
 	}
 	fmt.Println(clean(label))

@@ -24,16 +24,17 @@ func inviteCommand(a *asker) *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {
 			case rotate:
-				rotate := func(ctx context.Context, c *api.Client) (api.Credentials, error) { return c.RotatePassword(ctx) }
-				return ask(cmd, a, rotate, func(c api.Credentials) { showRotated(c, a.checked.URL) })
+				showNew := func(c api.Credentials) { showRotated(c, a.checked.URL) }
+				return ask(cmd, a, call((*api.Client).RotatePassword), showNew)
 			case metricsToken:
-				return ask(cmd, a, func(ctx context.Context, c *api.Client) (api.Credentials, error) { return c.Credentials(ctx) },
-					func(c api.Credentials) { fmt.Println(clean(c.MetricsToken)) })
+				showToken := func(c api.Credentials) { fmt.Println(clean(c.MetricsToken)) }
+				return ask(cmd, a, call((*api.Client).Credentials), showToken)
 			case password || page:
 				return printPassword(cmd.Context(), a, page)
 			}
-			return ask(cmd, a, getMembers, func(m api.Members) {
-				if fmt.Println(describe.JoinCommand(m.Invitation)); m.InvitationNote != "" {
+			return ask(cmd, a, call((*api.Client).Members), func(m api.Members) {
+				fmt.Println(describe.JoinCommand(m.Invitation))
+				if m.InvitationNote != "" {
 					show(note.Notice("%s", m.InvitationNote))
 				}
 				showOmittedDrops(cmd.Context(), a)
@@ -63,7 +64,8 @@ func showOmittedDrops(ctx context.Context, a *asker) {
 		return
 	}
 	if setup, err := c.Setup(ctx); err == nil && len(setup.NotDropped) > 0 {
-		const text = "this line omits the dropped columns that your table lacks: %s. Teammates who have them must drop them, too"
+		const text = "this line omits the dropped columns that your table lacks: %s. " +
+			"Teammates who have them must drop them, too"
 		show(note.Notice(text, phrase.Names(setup.NotDropped)))
 	}
 }

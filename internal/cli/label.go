@@ -110,7 +110,7 @@ func (a *asker) addRow(ctx context.Context, c *api.Client, args []string, answer
 }
 
 // addLabels calls add, and prints what was saved, and what that did to the weights.
-func addLabels(cmd *cobra.Command, a *asker, add func(context.Context, *api.Client) (api.Labels, error)) error {
+func addLabels(cmd *cobra.Command, a *asker, add request[api.Labels]) error {
 	var url string
 	var before, after api.Weights // errors leave them empty, since the rows are saved anyway
 	var nonVoters []string
@@ -187,7 +187,8 @@ func deleteLabels(cmd *cobra.Command, a *asker, all bool) error {
 		defer exitOnInterrupt(cmd.Context())()
 		fmt.Fprintf(os.Stderr, "Permanently delete all labelled rows of the node at %s, also any for earlier targets? Type yes or no: ", c.URL)
 		typed, _ := bufio.NewReader(os.Stdin).ReadString('\n')
-		if typed = strings.ToLower(strings.TrimSpace(typed)); typed != "yes" && typed != "y" {
+		typed = strings.ToLower(strings.TrimSpace(typed))
+		if typed != "yes" && typed != "y" {
 			return api.Labels{}, errors.New("nothing was deleted")
 		}
 		return c.ClearLabels(ctx)

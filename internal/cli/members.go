@@ -2,7 +2,6 @@ package cli
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"os"
 	"slices"
@@ -23,7 +22,7 @@ func membersCommand(a *asker) *cobra.Command {
 		Short:   "List the team's members",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return ask(cmd, a, getMembers, func(team api.Members) {
+			return ask(cmd, a, call((*api.Client).Members), func(team api.Members) {
 				printTable(os.Stdout, memberTable(team))
 				say("%s", scoreLegend(team.Members, a.checked.URL))
 				showAbsent(team)
@@ -33,8 +32,6 @@ func membersCommand(a *asker) *cobra.Command {
 		},
 	}
 }
-
-func getMembers(ctx context.Context, c *api.Client) (api.Members, error) { return c.Members(ctx) }
 
 func showMembers(team api.Members, nodeURL string) {
 	printTable(os.Stdout, memberTable(team))

@@ -30,7 +30,7 @@ offline. Each node shares up to 10 rounds at once, and then one a second.`,
 			if follow {
 				return followRounds(cmd.Context(), a)
 			}
-			return ask(cmd, a, func(ctx context.Context, c *api.Client) ([]api.Round, error) { return c.Rounds(ctx) }, showRounds)
+			return ask(cmd, a, call((*api.Client).Rounds), showRounds)
 		},
 	}
 	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "keep printing new rounds; with --json, one object per line")

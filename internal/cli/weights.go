@@ -122,7 +122,8 @@ func showWeights(w api.Weights, votes []api.Vote) {
 	if w.Labels > 0 {
 		rows[0] = append(rows[0], "LABELLED ROWS")
 	}
-	if rows[0] = append(rows[0], "WEIGHT"); votes != nil {
+	rows[0] = append(rows[0], "WEIGHT")
+	if votes != nil {
 		rows[0] = append(rows[0], "SIMILARITY")
 	}
 	for _, m := range w.Members {

@@ -28,14 +28,16 @@ type Single struct {
 func AskOne(ctx context.Context, view *team.View, id string, asked input.Rows, o Options) (*Single, error) {
 	m := view.Self
 	if id != "" {
-		if m = view.Member(identity.ID(id)); m == nil || m.Profile == nil {
+		m = view.Member(identity.ID(id))
+		if m == nil || m.Profile == nil {
 			return nil, fmt.Errorf("there is no member %.40q here", id)
 		}
 		m = m.VotingWith(nil)
 	}
 	if o.Here {
 		var whyNot string
-		if m, whyNot = view.LocalVoter(m); whyNot != "" {
+		m, whyNot = view.LocalVoter(m)
+		if whyNot != "" {
 			return nil, fmt.Errorf("here=true keeps the row on this machine, so %s is not queried: %s. Use /consensus", m.Name, whyNot)
 		}
 	}

@@ -41,7 +41,8 @@ func ReadMail(path string) (mail Mail, err error) {
 		return mail, err
 	}
 	var member *lend.SignedModel
-	switch mail.IsPack = modelfile.IsPack(file); {
+	mail.IsPack = modelfile.IsPack(file)
+	switch {
 	case mail.IsPack:
 		mail.Members, err = packedMembers(file)
 	case modelfile.IsExport(file):

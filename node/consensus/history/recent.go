@@ -174,7 +174,8 @@ func (r *Recent) List(view *team.View, limit int) []api.Round {
 		}
 		if row, ok := r.Row(res.id); ok && res.asker == view.Self.ID {
 			maps.DeleteFunc(row, func(_ string, v ml.Value) bool { return v.IsUnknown() })
-			if round.Mine = true; len(row) <= maxListedColumns {
+			round.Mine = true
+			if len(row) <= maxListedColumns {
 				round.Row = row
 			}
 		}

@@ -164,7 +164,8 @@ func (q request) markerNotes() note.List {
 			if !slices.ContainsFunc(asked.Values, isMarker) || !slices.ContainsFunc(asked.Values, isText) {
 				continue
 			}
-			if members = append(members, m.Name); !slices.Contains(columns, name) {
+			members = append(members, m.Name)
+			if !slices.Contains(columns, name) {
 				columns = append(columns, name)
 			}
 		}

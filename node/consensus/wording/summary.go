@@ -121,7 +121,8 @@ func votesInWords(r *consensus.Round, c *api.Consensus, result consensus.Result)
 	default:
 		text = labelsInWords(r, c, result)
 	}
-	if silent = slices.DeleteFunc(silent, func(v api.Vote) bool { return v.Name == r.Expert }); len(silent) > 0 {
+	silent = slices.DeleteFunc(silent, func(v api.Vote) bool { return v.Name == r.Expert })
+	if len(silent) > 0 {
 		text += "; " + nonVotersText(silent)
 	}
 	return text
@@ -266,7 +267,8 @@ func lentModelsInWords(r *consensus.Round) string {
 // day formats a date as "today", "on Tuesday" or "on 2 January".
 func day(t time.Time) string {
 	const date = "2 January"
-	switch t = t.Local(); {
+	t = t.Local()
+	switch {
 	case t.Format(date) == time.Now().Format(date):
 		return "today"
 	case time.Since(t) < 6*24*time.Hour:
