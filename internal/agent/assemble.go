@@ -61,14 +61,19 @@ type draft struct {
 // assemble completes a node's configuration. Every command that starts a node calls it. So does Preview, so that its
 // privacy report shows what the node would really send.
 func (h *Host) assemble(d draft, wanted settings.Settings) node.Config {
-	d.Machine, d.Log = h.Machine, cmp.Or(d.Log, h.Log)
-	d.Events, d.DrainTimeout, d.MetricsToken = h.events, h.service.DrainTimeout, h.metricsToken
+	d.Machine = h.Machine
+	d.Log = cmp.Or(d.Log, h.Log)
+	d.Events = h.events
+	d.DrainTimeout = h.service.DrainTimeout
+	d.MetricsToken = h.metricsToken
 	d.Stop = h.stop
 	d.Params = wanted.Params
 	if !dataset.IsNoPersons(wanted.Person) {
 		d.Person = wanted.Person
 	}
-	d.MinRows, d.Version, d.Drop = wanted.Groups, h.Version, wanted.Drop
+	d.MinRows = wanted.Groups
+	d.Version = h.Version
+	d.Drop = wanted.Drop
 	if d.Table != nil {
 		d.Drop = slices.Concat(d.Table.Dropped, d.Table.NotDropped) // use the file's spelling of the column names
 	}

@@ -65,7 +65,9 @@ func (h *Host) openTeam(demo Demo) (team []demoNode, err error) {
 	data := loader.Spec{Settings: demo.Settings}
 	list, open := os.ReadDir, h.Loader().OpenTable
 	if data.Data == settings.Example && !state.Exists(data.Data) {
-		data.Data, list, open = dataset.FlowersDir, dataset.Flowers.ReadDir, openExample
+		data.Data = dataset.FlowersDir
+		list = dataset.Flowers.ReadDir
+		open = openExample
 	} else if info, err := os.Stat(data.Data); err != nil || !info.IsDir() || state.Exists(filepath.Join(data.Data, "_SUCCESS")) { // _SUCCESS marks a folder as one Spark table
 		return h.planSharedTable(data, cmp.Or(demo.Nodes, defaultDemoNodes))
 	}
@@ -85,7 +87,8 @@ func (h *Host) openTeam(demo Demo) (team []demoNode, err error) {
 			return nil, fmt.Errorf("%s has more than %d files. Each gets its own node, which is too many for one machine", data.Data, maxDemoNodes)
 		}
 		one := data
-		one.Data, one.InTeam = filepath.Join(data.Data, file.Name()), true
+		one.Data = filepath.Join(data.Data, file.Name())
+		one.InTeam = true
 		t, err := open(one)
 		if err != nil {
 			return nil, err

@@ -24,7 +24,8 @@ func (h *Host) StartFile(ctx context.Context, path string) (link string, stop fu
 	if err != nil {
 		return "", nil, state.CannotWrite(os.TempDir(), err)
 	}
-	h.Machine.Home, h.Machine.Owner = root, "file"
+	h.Machine.Home = root
+	h.Machine.Owner = "file"
 	config := node.Config{Model: model, For: api.ForAnyone, Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler), DrainTimeout: time.Millisecond}
 	n, err := node.Start(ctx, h.assemble(draft{Config: config}, settings.Settings{}))
 	if err != nil {

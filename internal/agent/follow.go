@@ -103,7 +103,8 @@ func (b builder) followTeam(ctx context.Context, config node.Config, model *spec
 	// Reuse the table downloaded earlier if the team is the same. A new token need not mean a new team, since removing a
 	// member changes it. So also reuse the table if the team predicts the same column, and offers no table now.
 	if old := split.LoadHandOut(dir); old != nil && (staysInTeam || old.Target == offer.Target && offer.Digest == "") {
-		c.Taken, old.KeeperName = old, organiserName(old.Offer, offer, config.Folder)
+		c.Taken = old
+		old.KeeperName = organiserName(old.Offer, offer, config.Folder)
 	}
 	// A student's node keeps its table as long as the member who handed it out (the organiser) is in the team. It switches to
 	// another member's table only if the user has joined with that member's own link.
@@ -152,7 +153,8 @@ func teammateName(id identity.ID, folder *state.Folder) string {
 // learnFrom saves t, the training table given to students, in dir, and makes it the model's training data.
 func learnFrom(t *split.HandOut, dir string, model *spec) (err error) {
 	if model.Label == "" || ml.ColumnKey(model.Label) == ml.ColumnKey(t.Target) {
-		model.Label, model.TeamAs = t.Target, t.As
+		model.Label = t.Target
+		model.TeamAs = t.As
 	}
 	model.IsForeign = true
 	model.Data, err = t.Save(dir)

@@ -147,7 +147,8 @@ func (b builder) addTest(ctx context.Context, d *draft, model spec, old split.St
 		}
 	}
 	if test != nil {
-		d.HiddenTest.Test, d.HiddenTest.State = test, d.HiddenTest.State.WithTest(test, model.NewContest, time.Now())
+		d.HiddenTest.Test = test
+		d.HiddenTest.State = d.HiddenTest.State.WithTest(test, model.NewContest, time.Now())
 	}
 	return nil
 }

@@ -145,7 +145,8 @@ func ownModel(card ml.Card) api.OwnModel {
 		own.Features = ml.Names(card.Columns)
 	}
 	if card.Number != nil {
-		own.IsNumber, own.Score = true, card.Number.Error
+		own.IsNumber = true
+		own.Score = card.Number.Error
 	}
 	return own
 }

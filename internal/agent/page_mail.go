@@ -19,7 +19,8 @@ func (p *plan) mailed() (paths, names []string) {
 		for n := 2; slices.Contains(names, name); n++ {
 			name = fmt.Sprintf("%s (%d)", filepath.Base(path), n)
 		}
-		paths, names = append(paths, cmp.Or(absolute, path)), append(names, name)
+		paths = append(paths, cmp.Or(absolute, path))
+		names = append(names, name)
 	}
 	return paths, names
 }

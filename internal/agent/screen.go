@@ -208,7 +208,8 @@ func (s *screen) newWorth(now api.Worth) (news []string) {
 		return nil
 	}
 	if now.Verdict != s.worth.Verdict && now.Verdict != api.Unknown {
-		s.worth.Verdict, news = now.Verdict, append(news, now.Text) // Text includes the advice
+		s.worth.Verdict = now.Verdict
+		news = append(news, now.Text) // Text includes the advice
 	} else if now.Advice != "" && s.worth.Advice == "" {
 		news = append(news, now.Advice)
 	}

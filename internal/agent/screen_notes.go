@@ -27,11 +27,13 @@ func (s *screen) showNotes(ctx context.Context) {
 	}
 	if team.NewTable != "" {
 		notes = append(notes, team.NewTable+" Press Ctrl-C and run:\n  "+s.restartCommand("", ""))
-		team.Members, team.Differences = team.Members[:1], nil
+		team.Members = team.Members[:1]
+		team.Differences = nil
 	} else if task := team.TeamTask; task != nil && s.noData {
 		notes = append(notes, s.teamTaskNotes(task)...)
 		if task.WholeTeam {
-			team.Members, team.Differences = team.Members[:1], nil
+			team.Members = team.Members[:1]
+			team.Differences = nil
 		}
 	}
 	team = withoutMembers(team, adopting)

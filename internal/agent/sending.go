@@ -41,7 +41,8 @@ func (h *runner) renewBudget(c change) error {
 // applySendRows sets d.SendsRows if --send-rows applies. If the node cannot send, stating the setting is an error, and a
 // saved one gets a note. A spent budget stops no start, and is a budgetQuestion for a change that states the setting.
 func (b builder) applySendRows(ctx context.Context, d *draft, wanted spec) error {
-	d.SendsRows, d.NotSent = false, nil
+	d.SendsRows = false
+	d.NotSent = nil
 	ids := append(d.parent.idFeatureNames(d.Model.Card()), wanted.ID, wanted.Person)
 	if d.Table != nil && dataset.IsNoPersons(wanted.Person) {
 		for _, c := range d.Table.Columns {

@@ -42,7 +42,8 @@ func showComparison(c api.Comparison, all bool) {
 			continue
 		}
 		for _, v := range column.Values {
-			table, column.Name = append(table, []string{column.Name, v.Who, v.Text}), ""
+			table = append(table, []string{column.Name, v.Who, v.Text})
+			column.Name = ""
 		}
 	}
 	fmt.Println()

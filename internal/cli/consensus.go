@@ -54,7 +54,8 @@ With a model file or a packed team as MODEL, no running node is needed.`,
 					return err
 				}
 				defer stop()
-				a.node, args = link, args[1:]
+				a.node = link
+				args = args[1:]
 			}
 			if file.Data == "" && len(args) == 1 && a.namesInput(cmd.Context(), args[0], file.Save != "") {
 				file.Data = args[0]

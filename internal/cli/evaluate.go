@@ -83,7 +83,8 @@ func (e *evaluateOptions) request(ctx context.Context, c *api.Client, card api.C
 	slow := time.AfterFunc(3*time.Second, func() { say("Evaluating ...") })
 	defer slow.Stop()
 	if e.data.file != "" {
-		table.Method, table.For = e.options.Method, e.options.For
+		table.Method = e.options.Method
+		table.For = e.options.For
 		table.Threshold = e.options.Threshold
 		reply, err = c.Evaluate(ctx, table)
 	} else {

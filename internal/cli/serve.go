@@ -104,7 +104,8 @@ func joinCommand() *cobra.Command {
 The flags are those of "caucus serve", which also restarts the node later.`
 	cmd.Example = `  caucus join "https://ab12.ngrok-free.app/#join=..."
   caucus join "http://192.168.1.20:5001/#join=..." --model svm`
-	cmd.Args, cmd.Aliases = cobra.MatchAll(cobra.MinimumNArgs(1), cmd.Args), nil
+	cmd.Args = cobra.MatchAll(cobra.MinimumNArgs(1), cmd.Args)
+	cmd.Aliases = nil
 	return cmd
 }
 

@@ -55,7 +55,8 @@ func (q *queue) push(w write) {
 	defer q.mu.Unlock()
 	for q.size > maxQueued {
 		q.size -= len(q.pending[0].text)
-		q.pending, q.dropped = q.pending[1:], true
+		q.pending = q.pending[1:]
+		q.dropped = true
 	}
 	q.pending = append(q.pending, w)
 	q.size += len(w.text)
@@ -70,7 +71,9 @@ func (q *queue) drain() {
 	defer q.mu.Unlock()
 	for len(q.pending) > 0 {
 		writes, dropped := q.pending, q.dropped
-		q.pending, q.size, q.dropped = nil, 0, false
+		q.pending = nil
+		q.size = 0
+		q.dropped = false
 		q.mu.Unlock()
 		if dropped {
 			fmt.Fprintln(q.notices, "\n"+warningLabel, "some lines are missing here, because this terminal was paused.")

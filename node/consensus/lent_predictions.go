@@ -30,7 +30,8 @@ func (r *Round) fallBackToLiveModel(m *team.Member, rows []ml.Row) (_ *team.Memb
 		matched, found.OtherRows = m.MatchedByID(rows, r.ids(), r.View.Self.Profile)
 	}
 	answers := matched.Model.(team.LentPredictions)
-	found.ByID, found.NotLent = matched != m, answers.CountUnknown(rows)
+	found.ByID = matched != m
+	found.NotLent = answers.CountUnknown(rows)
 	if found.NotLent > 0 && canAskNode {
 		return m.VotingWith(nil), Lookup{}
 	}

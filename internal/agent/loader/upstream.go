@@ -22,12 +22,17 @@ import (
 func namesOfServer(m Spec, t *dataset.Dataset) (o upstream.Options) {
 	switch iris := dataset.Iris().Columns; {
 	case t != nil && t.Columns[0].Picture:
-		o.Target, o.Labels, o.Columns = t.Target, t.Labels, []ml.Column{ml.ImageColumn()}
+		o.Target = t.Target
+		o.Labels = t.Labels
+		o.Columns = []ml.Column{ml.ImageColumn()}
 		if files, _, err := images.Labelled(m.Data, images.Train); err == nil { // fails if the data is a list, not a folder
 			o.Images = files
 		}
 	case t != nil:
-		o.Target, o.Labels, o.Number, o.Columns = t.Target, t.Labels, t.NumberCard(), t.Columns
+		o.Target = t.Target
+		o.Labels = t.Labels
+		o.Number = t.NumberCard()
+		o.Columns = t.Columns
 		// A cell that a spreadsheet shows as 12% goes to a model server as 0.12. A language model gets the cell in the
 		// same form as in its example rows.
 		if m.LLM == "" {
@@ -37,13 +42,15 @@ func namesOfServer(m Spec, t *dataset.Dataset) (o upstream.Options) {
 		o.Columns = iris // these columns include typical values
 	}
 	if len(m.LabelNames) > 0 {
-		o.Labels, o.Number = m.LabelNames, nil
+		o.Labels = m.LabelNames
+		o.Number = nil
 	}
 	if t == nil && m.As == dataset.Regression {
 		o.Number = &ml.NumberCard{}
 	}
 	if known := o.Columns; len(m.FeatureNames) > 0 {
-		o.Columns, o.Ordered = make([]ml.Column, len(m.FeatureNames)), true
+		o.Columns = make([]ml.Column, len(m.FeatureNames))
+		o.Ordered = true
 		find := ml.NameFinder(ml.Names(known))
 		for i, name := range m.FeatureNames {
 			if k := find(name); k >= 0 {

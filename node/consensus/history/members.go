@@ -23,8 +23,12 @@ func (r *Recent) Members(view *team.View) []api.Member {
 			if i == 0 || m.Lent.IsPredictions() {
 				out.LentAnswers = m.LentAnswers
 			}
-			out.Accuracy, out.Balanced, out.Asks = m.Accuracy, m.Balanced, m.Asks
-			out.Range, out.Later, out.Facts = m.AccuracyInterval(), m.Later, m.Facts
+			out.Accuracy = m.Accuracy
+			out.Balanced = m.Balanced
+			out.Asks = m.Asks
+			out.Range = m.AccuracyInterval()
+			out.Later = m.Later
+			out.Facts = m.Facts
 			out.CopyOf = view.CopyOf(m)
 			if m.Number != nil {
 				out.Error = m.Number.Error
@@ -40,9 +44,11 @@ func (r *Recent) Members(view *team.View) []api.Member {
 		case m.HasConflict:
 			out.Reason = m.OtherTask
 		case m.OtherTask != "":
-			out.State, out.Reason = api.OtherTask, m.OtherTask
+			out.State = api.OtherTask
+			out.Reason = m.OtherTask
 		case m.ModelDown:
-			out.Down, out.Reason = true, "its model server does not respond"
+			out.Down = true
+			out.Reason = "its model server does not respond"
 		}
 		out.Noted = api.NewNoted(notesOn(view, m))
 		for _, other := range all {

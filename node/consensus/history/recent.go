@@ -189,7 +189,8 @@ func (r *Recent) newest(limit int) (results []*result) {
 	records := r.cluster.Records().Records()
 	for _, record := range records[max(0, len(records)-limit):] {
 		if res, err := decodeResult(record.Payload); err == nil { // the log has checked that already
-			res.asker, res.stamp = record.Author, record.Stamp
+			res.asker = record.Author
+			res.stamp = record.Stamp
 			results = append(results, res)
 		}
 	}

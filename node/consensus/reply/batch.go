@@ -106,7 +106,9 @@ func BatchVotes(r *consensus.Round, earlier []api.BatchVote, results []consensus
 				votes[i].Reason = e.Reason
 			}
 			if e.Node == string(v.ID) && e.Outcome != api.OK {
-				votes[i].Outcome, votes[i].Reason, votes[i].Down = e.Outcome, e.Reason, e.Down
+				votes[i].Outcome = e.Outcome
+				votes[i].Reason = e.Reason
+				votes[i].Down = e.Down
 			}
 		}
 	}

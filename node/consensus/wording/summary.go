@@ -59,7 +59,8 @@ func tieInWords(r *consensus.Round, result consensus.Result) string {
 	var names []string
 	for l, share := range result.Shares {
 		if share >= result.Shares[result.Label]-TieTolerance {
-			tied, names = append(tied, l), append(names, r.View.Labels[l])
+			tied = append(tied, l)
+			names = append(names, r.View.Labels[l])
 		}
 	}
 	rule := "class order"
