@@ -191,6 +191,11 @@ func Shift(x float64, places int) float64 {
 	return x
 }
 
+// ParseDecimal parses a number that has a decimal point or a decimal comma, and no thousands separator.
+func ParseDecimal(cell string) (float64, error) {
+	return strconv.ParseFloat(strings.Replace(strings.TrimSpace(cell), ",", ".", 1), 64)
+}
+
 // StartsWithNumber reports whether a cell begins like a number or a date.
 func StartsWithNumber(s string) bool {
 	if s != "" && s[0] > '9' && s[0] < 0x80 { // fast path: an ASCII letter cannot start a number

@@ -31,6 +31,9 @@ type chunker struct {
 	sendsRaw bool  // the predictor takes the raw values of Parquet, unlike apps and image models
 	rows     int   // of the next chunk
 	ahead    chunk // begins the next chunk
+
+	peeked  *chunk // what hasRows has read, and next returns
+	peekErr error
 }
 
 // A chunk is a run of input rows.
@@ -61,8 +64,20 @@ func hasPercentages(card api.Card, forms []table.Form) bool {
 		slices.ContainsFunc(card.Columns, func(c ml.Column) bool { return c.Form.Percent })
 }
 
+// hasRows reports whether next will return rows, and no error.
+func (c *chunker) hasRows() bool {
+	part, err := c.next()
+	c.peeked = &part
+	c.peekErr = err
+	return err == nil && part.rows > 0
+}
+
 // next returns the next chunk, which has no rows at the end of the file.
 func (c *chunker) next() (chunk, error) {
+	if part := c.peeked; part != nil {
+		c.peeked = nil
+		return *part, c.peekErr
+	}
 	if c.isImages {
 		return c.read(imagesPerRequest, chunkBytes)
 	}

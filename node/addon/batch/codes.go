@@ -27,7 +27,7 @@ type codeFinder struct {
 }
 
 // findCodes sets found in each finder whose column must stay text.
-func (j *job) findCodes(ctx context.Context, finders []*codeFinder) error {
+func findCodes(ctx context.Context, rows csvOutput, finders []*codeFinder) error {
 	passes := []func(f *codeFinder, spelling string, x float64){
 		(*codeFinder).scan, (*codeFinder).collect, (*codeFinder).compare,
 	}
@@ -35,7 +35,7 @@ func (j *job) findCodes(ctx context.Context, finders []*codeFinder) error {
 		if len(finders) == 0 {
 			return nil
 		}
-		err := j.eachOutputRow(ctx, func(line int, row []string) error {
+		err := rows.eachRow(ctx, func(line int, row []string) error {
 			for _, f := range finders {
 				if x, ok := f.number(row[f.cell]); ok && line > 1 && !f.found {
 					pass(f, f.spelling(row[f.cell]), x)
@@ -94,8 +94,8 @@ func (f *codeFinder) compare(spelling string, x float64) {
 	f.found = isKnown && other != spelling
 }
 
-// formatOf returns a number's decimals and suffix, as in "0.00%". Two numbers of one format are equal only if their cells
-// are. It returns "" for a number of which that is not sure.
+// formatOf returns a number's decimals and suffix, as in "0.00%". Two numbers of one format are equal only if their
+// cells are. It returns "" for a number of which that is not sure.
 func formatOf(spelling string) string {
 	const exactDigits = 15
 	digits := strings.TrimSuffix(strings.TrimPrefix(spelling, "-"), "%")

@@ -5,13 +5,9 @@ import (
 	"context"
 	"errors"
 	"io"
-	"os"
-	"slices"
 	"strings"
 
 	"caucus/ml/images"
-	"caucus/ml/table"
-	"caucus/ml/tablefile"
 	"caucus/node/api"
 	"caucus/node/note"
 )
@@ -23,8 +19,8 @@ const imagesPerRequest = 16
 var ErrImagesUnsupported = errors.New("the team uses tabular data. To classify images, start a node with a folder: caucus serve photos/")
 
 // imageCells encodes each image for a request (see images.Cell). An unreadable one gets an empty cell and a note.
-func imageCells(ctx context.Context, c *api.Client, files []images.File) (cells, notes []string) {
-	return images.Each(files, nil, func(path string) (string, error) { return images.Cell(ctx, path, c.IsLocal) })
+func imageCells(ctx context.Context, files []images.File, areLinked bool) (cells, notes []string) {
+	return images.Each(files, nil, func(path string) (string, error) { return images.Cell(ctx, path, areLinked) })
 }
 
 // testImages reads a labelled test set of images from a folder, or from a table that lists them.
@@ -42,7 +38,7 @@ func testImages(ctx context.Context, c *api.Client, path, column string, persist
 		return test, nil, err
 	}
 	test.CSV = images.Names(files, 2)
-	test.Pictures, leftOut = imageCells(ctx, c, files)
+	test.Pictures, leftOut = imageCells(ctx, files, c.IsLocal)
 	return test, append(notes, leftOut...), nil
 }
 
@@ -70,41 +66,40 @@ func listed(path, label string, stayHere bool) ([]images.File, error) {
 	return files, images.CheckInside(path, files)
 }
 
-// openImages is openInput for a team that predicts from images. For a folder, the input rows are the file names.
-func (j *job) openImages(ctx context.Context, file *os.File) (err error) {
-	var rows io.Reader = file
-	if images.IsFolder(j.Data) || images.HasExtension(j.Data) {
-		j.images, err = images.All(j.Data)
-		names := images.Names(j.images, 1)
-		if j.shortenNames != nil {
-			names = j.shortenNames(names)
-		}
-		rows = strings.NewReader(names)
-		if j.sample != nil {
-			j.sample.folder = j.images
-		}
-	} else {
-		j.options.Here = j.options.Here || staysLocal(ctx, j.client) // keep the images here even if a member joins during the run
-		j.images, err = listed(j.Data, "", j.options.Here && j.client.IsLocal)
-		if j.sample != nil && err == nil {
-			j.sample.input, _ = openExcerpt(j.Data, j.Layout) // ignore the error: listed has just read this file
-		}
-	}
-	if j.images == nil || err != nil {
-		return cmp.Or(err, errors.New("it contains no image"))
-	}
-	if j.in, err = tablefile.Open(rows, tablefile.Layout{Clean: true}); err == nil {
-		j.forms, j.progress = slices.Repeat([]table.Form{{Text: true}}, len(j.in.Header())), j.Progress("asking")
-	}
-	return err
+// An imageSource has one image for each row of a source, if the team predicts from images.
+type imageSource struct {
+	areLinked    bool                     // the node is on this machine, so a request may refer to the files
+	stayHere     bool                     // no image leaves this machine, so a list may name any file
+	shortenNames func(text string) string // removes a temporary folder from the images' paths; may be nil
+
+	files    []images.File
+	progress func(part float64)
 }
 
-// nextImages encodes the images of the next request, j.images[from:from+rows], and advances the progress bar.
-func (j *job) nextImages(ctx context.Context, from, rows int) []string {
-	j.progress(float64(from+rows) / float64(len(j.images)))
-	found, notes := imageCells(ctx, j.client, j.images[from:from+rows])
-	j.summary.notes = append(j.summary.notes, note.Warnings(notes...)...)
-	return found
+// find sets s.files, and returns the table that has a row for each. For a folder, the rows are the file names.
+func (s *imageSource) find(in *openedFile) (rows io.Reader, err error) {
+	if in.isImages() {
+		s.files, err = images.All(in.path)
+		names := images.Names(s.files, 1)
+		if s.shortenNames != nil {
+			names = s.shortenNames(names)
+		}
+		rows = strings.NewReader(names)
+	} else {
+		s.files, err = listed(in.path, "", s.stayHere)
+		rows = in.file
+	}
+	if s.files == nil || err != nil {
+		return nil, cmp.Or(err, errors.New("it contains no image"))
+	}
+	return rows, nil
+}
+
+// encode returns the cells of s.files[from:to] for a request, and advances the progress bar.
+func (s *imageSource) encode(ctx context.Context, from, to int) ([]string, note.List) {
+	s.progress(float64(to) / float64(len(s.files)))
+	cells, notes := imageCells(ctx, s.files[from:to], s.areLinked)
+	return cells, note.Warnings(notes...)
 }
 
 // HasImages reports whether path is a folder with images.

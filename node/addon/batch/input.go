@@ -7,15 +7,10 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"path/filepath"
-	"slices"
 	"strings"
 
-	"caucus/ml"
 	"caucus/ml/images"
 	"caucus/ml/tablefile"
-	"caucus/ml/tablefile/parquetfile"
-	"caucus/node/note"
 )
 
 // Stdin is the path that means standard input.
@@ -23,6 +18,7 @@ const Stdin = "-"
 
 // An openedFile is an opened file or folder, or the copy of a pipe.
 type openedFile struct {
+	path  string // as the user has named it
 	file  *os.File
 	size  int64
 	close func()
@@ -31,13 +27,13 @@ type openedFile struct {
 }
 
 func openPath(ctx context.Context, path string) (*openedFile, error) {
-	in := &openedFile{file: os.Stdin, close: func() {}}
+	in := &openedFile{path: path, file: os.Stdin, close: func() {}}
 	if path != Stdin {
 		file, err := os.Open(path)
 		if err != nil {
 			return nil, explainPath(path, err)
 		}
-		in = &openedFile{file: file, close: func() { file.Close() }}
+		in = &openedFile{path: path, file: file, close: func() { file.Close() }}
 	}
 	info, err := in.file.Stat()
 	if err != nil {
@@ -50,7 +46,7 @@ func openPath(ctx context.Context, path string) (*openedFile, error) {
 		return in, nil
 	}
 	defer in.close()
-	return spool(ctx, in.file)
+	return spool(ctx, path, in.file)
 }
 
 // explainPath adds advice for paths that Spark and Dask accept.
@@ -67,14 +63,14 @@ func explainPath(path string, err error) error {
 
 // spool copies a pipe to a temporary file. Its last row may be the one that shows how to read dates, and Parquet has its
 // metadata at the end.
-func spool(ctx context.Context, pipe io.Reader) (*openedFile, error) {
+func spool(ctx context.Context, path string, pipe io.Reader) (*openedFile, error) {
 	const failed = "copying the piped file: %w. Name the file instead, or set TMPDIR"
 	file, err := os.CreateTemp("", "caucus-*")
 	if err != nil {
 		return nil, fmt.Errorf(failed, err)
 	}
 	isRemoved := os.Remove(file.Name()) == nil // so a killed process leaves nothing, except on Windows
-	in := &openedFile{file: file, close: func() {
+	in := &openedFile{path: path, file: file, close: func() {
 		file.Close()
 		if !isRemoved {
 			os.Remove(file.Name())
@@ -99,9 +95,14 @@ func spool(ctx context.Context, pipe io.Reader) (*openedFile, error) {
 	return in, nil
 }
 
+func (in *openedFile) rewind() error {
+	_, err := in.file.Seek(0, io.SeekStart)
+	return err
+}
+
 // rows returns a reader at the first row, which replaces any earlier one.
 func (in *openedFile) rows(layout tablefile.Layout) (*tablefile.Reader, error) {
-	if _, err := in.file.Seek(0, io.SeekStart); err != nil {
+	if err := in.rewind(); err != nil {
 		return nil, err
 	}
 	layout.Size = in.size
@@ -111,72 +112,10 @@ func (in *openedFile) rows(layout tablefile.Layout) (*tablefile.Reader, error) {
 	return tablefile.Open(in.file, layout)
 }
 
-// excerpt returns nil if the first rows cannot be read. Reading all rows then reports the error.
-func (in *openedFile) excerpt(layout tablefile.Layout) (e *excerpt) {
-	if _, err := in.file.Seek(0, io.SeekStart); err == nil {
-		e, _ = readExcerpt(in.file, layout)
-	}
-	return e
+// isImages reports whether an image model takes the file for an image or a folder of them, and not for a list.
+func (in *openedFile) isImages() bool {
+	return images.IsFolder(in.path) || images.HasExtension(in.path)
 }
 
-// openInput sets j.in. It first scans the whole file to detect each column's format, so that all chunks are parsed alike.
-func (j *job) openInput(ctx context.Context) (err error) {
-	if j.card.IsImageModel() {
-		return j.openImages(ctx, j.input.file)
-	}
-	j.Layout.Partitioned = true
-	if !j.input.isRemote && j.isImages() {
-		return ErrImagesUnsupported
-	}
-	j.Layout.Names = ml.Names(j.card.Columns)
-	j.Layout.KeepEmptyRows = j.sample == nil // the output lines up with the input, but a submission needs an id in each row
-	if j.sample != nil {
-		j.sample.input = j.input.excerpt(j.Layout)
-		if err := errors.Join(j.checkPersons(ctx), j.checkClasses()); err != nil {
-			return err
-		}
-	}
-	if err := j.checkSheetRows(); err != nil {
-		return err
-	}
-	if err := j.scanInput(); err != nil {
-		return err
-	}
-	j.Layout.Progress = j.Progress("asking")
-	j.in, err = j.input.rows(j.Layout)
-	if err == nil && j.isCompact() {
-		return parquetfile.CheckCopy(j.in)
-	}
-	return err
-}
-
-func (j *job) isImages() bool {
-	return images.HasExtension(j.Data) || j.Layout.Parts(j.Data) == nil && HasImages(j.Data)
-}
-
-func (j *job) scanInput() error {
-	j.Layout.Progress = j.Progress("scanning the file")
-	whole, err := j.input.rows(j.Layout)
-	if err != nil {
-		return err
-	}
-	j.forms, err = tablefile.ScanForms(whole)
-	j.summary.notes = note.Warnings(whole.Notes()...)
-	if whole.NeedsBOM() {
-		j.bom = utf8BOM
-	}
-	return err
-}
-
-// parts returns the input's Parquet parts, or nil if it is no such folder.
-func (f File) parts() []string { return tablefile.Layout{Partitioned: true}.Parts(f.Data) }
-
-// noteSpoiledFolder warns if the output has changed the table in the input's folder.
-func (f File) noteSpoiledFolder(partsBefore []string) {
-	folder, _ := filepath.Abs(f.Data) // fails only without a working directory
-	saved, _ := filepath.Abs(f.Save)
-	isInside := f.Save != "" && strings.HasPrefix(saved, folder+string(filepath.Separator))
-	if isInside && !slices.Equal(partsBefore, f.parts()) {
-		f.Show(note.Notice("the output is inside %s, so that folder no longer reads as the same table. Move the output out of it.", f.Data))
-	}
-}
+// partsOf returns the Parquet parts at path in the order of their rows, or nil if it is no such folder.
+func partsOf(path string) []string { return tablefile.Layout{Partitioned: true}.Parts(path) }

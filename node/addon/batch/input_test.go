@@ -45,7 +45,7 @@ func TestCancellingEndsTheWaitForAnOpenPipe(t *testing.T) {
 	defer writer.Close()
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := spool(ctx, pipe); !errors.Is(err, context.Canceled) {
+	if _, err := spool(ctx, Stdin, pipe); !errors.Is(err, context.Canceled) {
 		t.Error(err)
 	}
 }

@@ -19,22 +19,6 @@ type journal struct {
 	end   int64      // file offset after the last entry that was taken or added
 }
 
-func (j *job) journalPath() string { return j.Save + ".to-check.part" }
-
-func (j *job) closeJournal() {
-	if j.journal != nil {
-		j.journal.file.Close()
-		j.journal = nil
-	}
-}
-
-func (j *job) removeJournal() {
-	j.closeJournal()
-	if j.Save != "" && isJournal(j.journalPath()) {
-		os.Remove(j.journalPath())
-	}
-}
-
 // isJournal reports whether a file is a journal, and not a file of the user that happens to have its name.
 func isJournal(path string) bool {
 	file, err := os.Open(path)
@@ -64,12 +48,13 @@ func (j *journal) take(row int) *api.Doubt {
 	if d == nil || d.Row != row {
 		return nil
 	}
-	j.next, j.end = nil, j.lines.InputOffset()
+	j.next = nil
+	j.end = j.lines.InputOffset()
 	return d
 }
 
-// add appends a chunk's uncertain rows; first is the index of the chunk's first row in the input. It overwrites any entries
-// of an interrupted run that take has not returned, since those rows are being predicted again.
+// add appends a chunk's uncertain rows; first is the index of the chunk's first row in the input. It overwrites any
+// entries of an interrupted run that take has not returned, since those rows are being predicted again.
 func (j *journal) add(first int, doubts []api.Doubt) error {
 	var text bytes.Buffer
 	for _, d := range doubts {

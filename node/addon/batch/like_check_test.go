@@ -20,15 +20,21 @@ func answerLike(t *testing.T, sampleText, fileText string, labels []string) stri
 	if err := os.WriteFile("s.csv", []byte(lines.Replace(sampleText)), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s, err := readSample("s.csv")
+	s, err := ReadSample("s.csv")
 	if err != nil {
 		t.Fatal(err)
 	}
 	var out strings.Builder
-	s.Say = func(format string, args ...any) { fmt.Fprintf(&out, format+"\n", args...) }
-	s.Show = func(notes ...note.Note) { s.Say("Note: %s", notes[0]) }
+	w := NewWriter(s, false, func(notes ...note.Note) {
+		for _, n := range notes {
+			if n.Style != note.Unlabelled {
+				out.WriteString("Note: ")
+			}
+			fmt.Fprintln(&out, n)
+		}
+	})
 	s.card = ml.Card{Target: "y", Columns: []ml.Column{{Name: "x"}}}
-	s.input, _ = readExcerpt(strings.NewReader(lines.Replace(fileText)), tablefile.Layout{})
+	s.ReadInput(strings.NewReader(lines.Replace(fileText)), tablefile.Layout{})
 	answer := []string{"52.5"}
 	if labels != nil {
 		answer = append([]string{"0.1", "0.2", "0.7"}[:len(labels)], labels[0])
@@ -37,13 +43,13 @@ func answerLike(t *testing.T, sampleText, fileText string, labels []string) stri
 	for _, line := range strings.Fields(fileText)[1:] {
 		rows = append(rows, append(strings.Split(line, ","), answer...))
 	}
-	if err := s.makePlan(s.input.names, labels); err != nil {
+	if err := w.Plan(s.input.names, labels); err != nil {
 		return err.Error()
 	}
-	if err := s.write(&out, rows, true); err != nil {
+	if err := w.Write(&out, rows, true); err != nil {
 		t.Fatal(err)
 	}
-	s.check()
+	w.Check()
 	return strings.ReplaceAll(out.String(), "\n", " ")
 }
 

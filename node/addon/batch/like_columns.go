@@ -10,56 +10,61 @@ import (
 	"caucus/ml"
 )
 
-// A layout says which columns of the sample submission get predictions, and which are copied from the input file.
-type layout struct {
+// columnRoles says which columns of the sample submission get predictions, and which are copied from the input file.
+type columnRoles struct {
 	copied  []int       // for each sample column, the index of the input column to copy, or -1
 	answer  int         // index of the prediction column, or -1
 	ofLabel map[int]int // maps each probability column to the index of its label
 	inOrder bool        // the probability columns were matched to labels by number, not by name
 }
 
-// layout decides which columns of the sample submission get predictions: normally those that the input file lacks. A column
-// that both files have is copied from the input. It gets predictions instead if the input has only a dummy value in it (see
-// isFiller), or if no other column can take them.
-func (s *sample) layout(header []string) layout {
-	l := layout{answer: -1}
+// roles decides which columns of the sample submission get predictions: normally those that the input file lacks. A
+// column that both files have is copied from the input. It gets predictions instead if the input has only a dummy value
+// in it (see isFiller), or if no other column can take them.
+func (s *Sample) roles(header []string) columnRoles {
+	r := columnRoles{answer: -1}
 	for _, name := range s.names {
-		l.copied = append(l.copied, ml.FindName(header, name))
+		r.copied = append(r.copied, ml.FindName(header, name))
 	}
-	l.ofLabel, l.inOrder = s.labelColumns(l.copied)
+	r.ofLabel, r.inOrder = s.labelColumns(r.copied)
 	lacksLabel := false
-	for i := range l.ofLabel {
-		lacksLabel = lacksLabel || l.copied[i] < 0
+	for i := range r.ofLabel {
+		lacksLabel = lacksLabel || r.copied[i] < 0
 	}
-	l.answer = s.answerColumn(l, lacksLabel)
-	hasOutputColumn := lacksLabel || l.answer >= 0
-	for i := range l.ofLabel {
-		if l.copied[i] >= 0 && hasOutputColumn && !s.isFiller(i) {
-			delete(l.ofLabel, i)
+	r.answer = s.answerColumn(r, lacksLabel)
+	hasOutputColumn := lacksLabel || r.answer >= 0
+	for i := range r.ofLabel {
+		if r.copied[i] >= 0 && hasOutputColumn && !s.isFiller(i) {
+			delete(r.ofLabel, i)
 		} else {
-			l.copied[i] = -1
+			r.copied[i] = -1
 		}
 	}
-	if l.answer >= 0 {
-		l.copied[l.answer] = -1
+	if r.answer >= 0 {
+		r.copied[r.answer] = -1
 	}
-	return l
+	return r
 }
 
-// answerColumn returns the sample submission's column for the prediction, or -1 if only probabilities are wanted. lacksLabel
-// says that the sample has a probability column that the input file lacks.
-func (s *sample) answerColumn(l layout, lacksLabel bool) int {
-	isOther := func(i int) bool { _, isLabel := l.ofLabel[i]; return !isLabel }
-	target, last := ml.FindName(s.names, s.card.Target), len(s.names)-1
-	if target >= 0 && l.copied[target] < 0 {
+// answerColumn returns the sample submission's column for the prediction, or -1 if only probabilities are wanted.
+// lacksLabel says that the sample has a probability column that the input file lacks.
+func (s *Sample) answerColumn(r columnRoles, lacksLabel bool) int {
+	isOther := func(i int) bool { _, isLabel := r.ofLabel[i]; return !isLabel }
+	target := ml.FindName(s.names, s.card.Target)
+	last := len(s.names) - 1
+	if target >= 0 && r.copied[target] < 0 {
 		return target
 	}
 	hasID := false
-	for i, source := range l.copied {
+	for i, source := range r.copied {
 		hasID = hasID || source >= 0 && s.isID(i)
 	}
-	missing := s.lastColumn(func(i int) bool { return l.copied[i] < 0 && isOther(i) })
-	canAnswer := missing >= 0 && (!s.isID(missing) || hasID && s.hasAnswers(missing) && l.ofLabel == nil && s.names[missing] != "")
+	missing := s.lastColumn(func(i int) bool { return r.copied[i] < 0 && isOther(i) })
+	canAnswer := false
+	if missing >= 0 {
+		isSpareID := hasID && s.hasAnswers(missing) && r.ofLabel == nil && s.names[missing] != ""
+		canAnswer = !s.isID(missing) || isSpareID
+	}
 	isTargetFiller := target >= 0 && s.isFiller(target)
 	switch {
 	case canAnswer && (!isTargetFiller || s.isNamedPrediction(missing) || s.isBlank(target)):
@@ -80,7 +85,7 @@ func (s *sample) answerColumn(l layout, lacksLabel bool) int {
 	switch {
 	case placeholder >= 0:
 		return placeholder
-	case l.ofLabel != nil && (best != last || s.isID(best) || s.isFeature(best)):
+	case r.ofLabel != nil && (best != last || s.isID(best) || s.isFeature(best)):
 		return -1
 	case missing == last && s.hasAnswers(missing) && len(s.values[best]) > 1:
 		return missing
@@ -90,10 +95,29 @@ func (s *sample) answerColumn(l layout, lacksLabel bool) int {
 	return missing
 }
 
-// isLastForAnswers chooses between two columns that both the sample submission and the input file have: the last one, and the
-// one named like the target. It reports whether the predictions go in the last. Signs of that are that its cells differ
-// between the two files, or that the input has only a dummy value in it.
-func (s *sample) isLastForAnswers(target int) bool {
+// idColumns returns the sample submission's ID columns or, if none looks like an ID, all columns that get no
+// predictions.
+func (s *Sample) idColumns(r columnRoles) []int {
+	var ids, others []int
+	for i := range s.names {
+		if _, isLabel := r.ofLabel[i]; isLabel || i == r.answer {
+			continue
+		}
+		others = append(others, i)
+		if s.isID(i) {
+			ids = append(ids, i)
+		}
+	}
+	if ids == nil {
+		return others
+	}
+	return ids
+}
+
+// isLastForAnswers chooses between two columns that both the sample submission and the input file have: the last one,
+// and the one named like the target. It reports whether the predictions go in the last. Signs of that are that its
+// cells differ between the two files, or that the input has only a dummy value in it.
+func (s *Sample) isLastForAnswers(target int) bool {
 	last := len(s.names) - 1
 	if !s.hasAnswers(last) || s.isFeature(last) {
 		return false
@@ -108,13 +132,13 @@ func (s *sample) isLastForAnswers(target int) bool {
 }
 
 // isBlank reports whether a column of the sample submission has no value at all.
-func (s *sample) isBlank(column int) bool {
+func (s *Sample) isBlank(column int) bool {
 	return !slices.ContainsFunc(s.values[column], func(cell string) bool { return !ml.Parse(cell).IsUnknown() })
 }
 
-// lastColumn returns the sample submission's last column for which matches is true, or -1. It returns an ID column only if no
-// other column matches.
-func (s *sample) lastColumn(matches func(column int) bool) int {
+// lastColumn returns the sample submission's last column for which matches is true, or -1. It returns an ID column only
+// if no other column matches.
+func (s *Sample) lastColumn(matches func(column int) bool) int {
 	found := -1
 	for i := range s.names {
 		if matches(i) && (found < 0 || s.isID(found) || !s.isID(i)) {
@@ -124,10 +148,10 @@ func (s *sample) lastColumn(matches func(column int) bool) int {
 	return found
 }
 
-// labelColumns maps the sample submission's probability columns, such as Class_1 or Status_C, to label indexes, or returns
-// nil. A column that the input file also has counts only if its values could be probabilities: with the labels "home" and
-// "away", the columns of those names may hold football teams.
-func (s *sample) labelColumns(copied []int) (ofLabel map[int]int, inOrder bool) {
+// labelColumns maps the sample submission's probability columns, such as Class_1 or Status_C, to label indexes, or
+// returns nil. A column that the input file also has counts only if its values could be probabilities: with the labels
+// "home" and "away", the columns of those names may hold football teams.
+func (s *Sample) labelColumns(copied []int) (ofLabel map[int]int, inOrder bool) {
 	var missing, possible []int
 	for i := range s.names {
 		if copied[i] < 0 {
@@ -153,7 +177,7 @@ func (s *sample) labelColumns(copied []int) (ofLabel map[int]int, inOrder bool) 
 }
 
 // namedLikeLabels maps columns to the indexes of the labels that they are named after: C or Status_C to that of label C.
-func (s *sample) namedLikeLabels(columns []int, prefix string) map[int]int {
+func (s *Sample) namedLikeLabels(columns []int, prefix string) map[int]int {
 	ofLabel := map[int]int{}
 	for _, i := range columns {
 		if k := ml.FindName(s.labels, strings.TrimPrefix(s.names[i], prefix)); k >= 0 {
@@ -164,7 +188,7 @@ func (s *sample) namedLikeLabels(columns []int, prefix string) map[int]int {
 }
 
 // prefix returns the text that precedes a label in several column names, such as Status_ in Status_C and Status_D.
-func (s *sample) prefix(columns []int) string {
+func (s *Sample) prefix(columns []int) string {
 	seen := map[string]bool{}
 	for _, i := range columns {
 		for _, label := range s.labels {
@@ -184,10 +208,10 @@ func (s *sample) prefix(columns []int) string {
 
 var endsWithNumber = regexp.MustCompile(`^(.*?)(\d+)$`)
 
-// numberedLabels maps numbered columns to label indexes where the numbering is off by one: Class_1..Class_3 for the labels
-// 0..2, or Class_0..Class_2 for 1..3. It returns nil unless the labels are consecutive numbers (text labels have no
-// reliable order) and each has a column.
-func (s *sample) numberedLabels(columns []int) map[int]int {
+// numberedLabels maps numbered columns to label indexes where the numbering is off by one: Class_1..Class_3 for the
+// labels 0..2, or Class_0..Class_2 for 1..3. It returns nil unless the labels are consecutive numbers (text labels have
+// no reliable order) and each has a column.
+func (s *Sample) numberedLabels(columns []int) map[int]int {
 	if len(s.labels) < 2 || s.labels[0] != "0" && s.labels[0] != "1" {
 		return nil
 	}
@@ -206,7 +230,9 @@ func (s *sample) numberedLabels(columns []int) map[int]int {
 		}
 	}
 	indexes := slices.Compact(slices.Sorted(maps.Values(ofLabel)))
-	if n := len(s.labels); len(prefixes) == 1 && len(ofLabel) == n && len(indexes) == n && indexes[0] == 0 && indexes[n-1] == n-1 {
+	n := len(s.labels)
+	hasEachLabel := len(indexes) == n && indexes[0] == 0 && indexes[n-1] == n-1
+	if len(prefixes) == 1 && len(ofLabel) == n && hasEachLabel {
 		return ofLabel
 	}
 	return nil

@@ -73,7 +73,7 @@ func obviousAnswer(columns []madeUpColumn) int {
 	return found
 }
 
-func madeUpSample(columns []madeUpColumn, rows int, labels []string) *sample {
+func madeUpSample(columns []madeUpColumn, rows int, labels []string) *Sample {
 	excerptOf := func(cellsOf func(madeUpColumn) []string) *excerpt {
 		present := slices.DeleteFunc(slices.Clone(columns), func(c madeUpColumn) bool { return cellsOf(c) == nil })
 		var names []string
@@ -90,7 +90,7 @@ func madeUpSample(columns []madeUpColumn, rows int, labels []string) *sample {
 		}
 		return e
 	}
-	return &sample{
+	return &Sample{
 		excerpt: *excerptOf(func(c madeUpColumn) []string { return c.inSample }),
 		input:   excerptOf(func(c madeUpColumn) []string { return c.file }),
 		labels:  labels, card: ml.Card{Target: "winner", Columns: []ml.Column{{Name: "age"}}},
@@ -99,7 +99,7 @@ func madeUpSample(columns []madeUpColumn, rows int, labels []string) *sample {
 
 // isAmbiguous reports whether the same files could as well mean another column: the sample leaves both the target
 // and the last column empty, or the answers are numbers that all differ, and have the name of an id.
-func isAmbiguous(s *sample, answer int) bool {
+func isAmbiguous(s *Sample, answer int) bool {
 	target := ml.FindName(s.names, "winner")
 	return target >= 0 && s.isBlank(target) && s.isBlank(answer) || s.names[answer] == "class_id" && s.labels == nil
 }
@@ -115,7 +115,7 @@ func TestSamplePredictionColumnIsTheObviousOne(t *testing.T) {
 				return
 			}
 			s := madeUpSample(columns, 6, c.labels)
-			if l := s.layout(s.input.names); (l.answer != answer || len(l.ofLabel) > 0) && !isAmbiguous(s, answer) {
+			if l := s.roles(s.input.names); (l.answer != answer || len(l.ofLabel) > 0) && !isAmbiguous(s, answer) {
 				t.Errorf("%v: the prediction is in column %d, and probabilities in %v", columns, l.answer, l.ofLabel)
 			}
 		})

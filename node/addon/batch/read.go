@@ -64,25 +64,28 @@ const maxTableBytes, maxTableImages = 256 << 20, 2000
 
 // Read parses an input file as File.Predict does, and returns its rows.
 func Read(ctx context.Context, path string, card api.Card) (*api.File, error) {
-	in, err := openPath(ctx, path)
+	file, err := openPath(ctx, path)
 	if err != nil {
 		return nil, err
 	}
-	defer in.close()
-	if in.size > maxTableBytes && !card.IsImageModel() {
+	defer file.close()
+	if file.size > maxTableBytes && !card.IsImageModel() {
 		return nil, tableTooLarge()
 	}
-	noProgress := Screen{Progress: func(string) func(float64) { return nil }}
-	j := job{File: File{Data: path, Screen: noProgress}, input: in, card: card, client: &api.Client{}}
-	if err := j.openInput(ctx); err != nil {
+	noProgress := func(string) func(float64) { return nil }
+	in := newSource(file, tablefile.Layout{}, card, noProgress)
+	if err := in.open(nil); err != nil {
 		return nil, err
 	}
-	text, _, err := j.in.Part(math.MaxInt, maxTableBytes)
-	if _, more, _ := j.in.Part(1, 1); err == nil && more > 0 || len(j.images) > maxTableImages {
+	text, _, err := in.rows.Part(math.MaxInt, maxTableBytes)
+	_, more, _ := in.rows.Part(1, 1)
+	hasMoreRows := err == nil && more > 0
+	if hasMoreRows || len(in.images.files) > maxTableImages {
 		return nil, tableTooLarge()
 	}
-	pictures, notes := imageCells(ctx, j.client, j.images)
-	return &api.File{CSV: text, Forms: j.forms, NeedsBOM: j.bom != "", Notes: append(j.summary.notes.Texts(), notes...), Pictures: pictures}, err
+	pictures, notes := imageCells(ctx, in.images.files, false)
+	notes = append(in.notes.Texts(), notes...)
+	return &api.File{CSV: text, Forms: in.forms, NeedsBOM: in.bom != "", Notes: notes, Pictures: pictures}, err
 }
 
 func tableTooLarge() error {

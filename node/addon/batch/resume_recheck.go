@@ -4,108 +4,86 @@ import (
 	"context"
 	"encoding/csv"
 	"fmt"
-	"slices"
 	"strings"
 
 	"gonum.org/v1/gonum/floats/scalar"
 
 	"caucus/ml"
 	"caucus/ml/table"
+	"caucus/ml/tablefile"
 )
 
-// savedRows are the first rows of a resumed output. Predicting them again shows the changes that its record does
-// not, or all changes if it has none. They fill a chunk as in the first run, since some formats are detected for each request.
+// savedRows are the first rows of a resumed output. Predicting them again shows the changes that its record does not,
+// or all changes if it has none. They fill a chunk as in the first run, since some formats are detected for each
+// request.
 type savedRows struct {
 	inputs, outputs [][]string
 	bytes           int
 }
 
-// keepForRecheck adds a row to j.saved, unless that is full or the rows are images.
-func (j *job) keepForRecheck(input, output []string) {
-	if len(j.saved.inputs) >= chunkRows || j.saved.bytes >= chunkBytes || j.card.IsImageModel() {
+// add keeps a row, unless s is full or the input row is empty.
+func (s *savedRows) add(row savedRow) {
+	if len(s.inputs) >= chunkRows || s.bytes >= chunkBytes {
 		return
 	}
-	if j.isCompact() {
-		input = table.AppendFormatted(nil, j.skipped)
-	}
+	input := row.inputCells()
 	if size := len(strings.Join(input, "")); size > 0 {
-		j.saved.inputs = append(j.saved.inputs, slices.Clone(input))
-		j.saved.outputs = append(j.saved.outputs, output)
-		j.saved.bytes += size + len(input)
+		s.inputs = append(s.inputs, input)
+		s.outputs = append(s.outputs, row.output)
+		s.bytes += size + len(input)
 	}
 }
 
-// recheckSaved predicts j.saved again, once, and refuses to go on if more results differ than the user's edits explain.
-func (j *job) recheckSaved(ctx context.Context) error {
-	saved := j.saved
-	j.saved = savedRows{}
-	if saved.inputs == nil || j.card.External { // an external model may charge for each row
-		return nil
-	}
-	var text strings.Builder
-	w := csv.NewWriter(&text)
-	w.Comma = j.in.Separator()
-	w.Write(j.in.Header())
-	w.WriteAll(saved.inputs)
+// recheck has j predict the rows again, and refuses to go on if more results differ than the user's edits explain.
+func (s *savedRows) recheck(ctx context.Context, j *job, out *fileWriter) error {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
 	request := j.newRequest()
-	request.CSV = text.String()
-	result := j.await(ctx, j.send(ctx, request, nil))
-	header, rows, err := j.readReply(result)
-	if result.err != nil || err != nil || len(rows) != len(saved.outputs) {
+	request.CSV = s.asInput(j.in.rows)
+	again, err := j.await(j.send(ctx, request, nil))
+	if err != nil || len(again.rows) != len(s.outputs) {
 		return nil // the next request reports a failure that lasts
 	}
-	if err := j.checkRecord(result.Ensemble); err != nil {
+	if err := out.recorder.check(again.Ensemble); err != nil {
 		return err
 	}
-	if j.summary.members == nil {
-		if err := j.setColumns(result.ScoredTable, header); err != nil {
-			return err
-		}
+	if err := j.setColumns(again); err != nil {
+		return err
 	}
 	changed := 0
-	for i, row := range rows {
-		if !j.predictsAsSaved(row, saved.outputs[i]) {
+	for i, row := range again.rows {
+		if !out.layout.predictsAsSaved(row, s.outputs[i]) {
 			changed++
 		}
 	}
-	if changed <= j.maxEdits(len(rows)) {
+	if changed <= s.maxEdits(out) {
 		return nil
 	}
 	const refusal = "%w %s: of its first %s, %s would now be predicted differently. " +
 		"Use the flags and models of the last run, or save under another name to predict all rows alike"
-	return fmt.Errorf(refusal, errOtherRun, j.csvPath(), ml.CountRows(len(rows)), thousands(changed))
+	return fmt.Errorf(refusal, errOtherRun, out.csvPath(), ml.CountRows(len(s.outputs)), thousands(changed))
 }
 
-// maxEdits returns how many of some saved rows may differ from their new predictions, because the user has edited them.
-func (j *job) maxEdits(rows int) int {
+// asInput returns the input rows as CSV, with the header and the separator of their table.
+func (s *savedRows) asInput(in *tablefile.Reader) string {
+	var text strings.Builder
+	w := csv.NewWriter(&text)
+	w.Comma = in.Separator()
+	w.Write(in.Header())
+	w.WriteAll(s.inputs)
+	return text.String()
+}
+
+// maxEdits returns how many of the rows may differ from their new predictions, because the user has edited them.
+func (s *savedRows) maxEdits(out *fileWriter) int {
+	rows := len(s.outputs)
 	switch {
-	case j.earlier != nil: // only a model with an equal card can have changed, and that changes nearly every number
+	case out.recorder.earlier != nil: // only a model with an equal card can have changed, and then nearly all numbers do
 		return max(10, rows/2)
-	case j.sample != nil: // in a submission, an edit looks like another prediction
+	case !out.layout.hasVotes(): // an edit looks like another prediction
 		return max(2, rows/10)
 	}
 	return rows / 50
-}
-
-// predictsAsSaved reports whether a row of a reply has the results of a row of the output. If only the prediction differs,
-// the user has corrected it: a run that predicts another class also has other votes, or another agreement.
-func (j *job) predictsAsSaved(replied, saved []string) bool {
-	if j.sample != nil {
-		for i, source := range j.sample.plan.source {
-			if source >= j.sample.plan.inputs && !isSameResult(j.sample.cell(i, replied), saved[i]) {
-				return false
-			}
-		}
-		return true
-	}
-	if len(replied) != len(j.header) { // the team has another task now
-		return false
-	}
-	now := replied[len(j.in.Header()):]
-	old := saved[len(j.copiedHeader()):]
-	prediction := j.predictionColumn() - len(j.in.Header())
-	areSame := func(from, to int) bool { return slices.EqualFunc(now[from:to], old[from:to], isSameResult) }
-	return areSame(0, prediction) && (areSame(prediction, prediction+1) || areSame(prediction+1, len(now)))
 }
 
 // isSameResult ignores what a spreadsheet changes when it saves a file: the case of True, and the last digits.
@@ -114,7 +92,7 @@ func isSameResult(a, b string) bool {
 	if strings.EqualFold(a, b) || table.IsMissingNumber(a) && table.IsMissingNumber(b) {
 		return true
 	}
-	x, errX := parseNumber(a)
-	y, errY := parseNumber(b)
+	x, errX := table.ParseDecimal(a)
+	y, errY := table.ParseDecimal(b)
 	return errX == nil && errY == nil && scalar.EqualWithinAbsOrRel(x, y, tolerance, tolerance)
 }

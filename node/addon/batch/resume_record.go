@@ -24,64 +24,61 @@ type record struct {
 	Probabilities bool          `json:"submits_probabilities,omitempty"` // --probabilities with --like
 }
 
-func (j *job) recordFile() output.File { return j.outputAt(j.Save+".run.part", output.Predictions) }
-
-func (j *job) newRecord(e *api.Ensemble) record {
-	return record{Ensemble: e, Probabilities: j.sample != nil && j.sample.probabilities}
+// A recorder keeps the record of an output file.
+type recorder struct {
+	target               target
+	submitsProbabilities bool
+	earlier              *record // of the resumed run; nil if it has left none
 }
 
-// readRecord returns nil if there is none, or if a file of the user has its name.
-func (j *job) readRecord() *record {
+func (r *recorder) recordOf(e *api.Ensemble) record {
+	return record{Ensemble: e, Probabilities: r.submitsProbabilities}
+}
+
+// read returns nil if there is no record, or if a file of the user has its name.
+func (r *recorder) read() *record {
 	const maxBytes = 1 << 20
-	file, err := os.Open(j.recordFile().Path)
+	file, err := os.Open(r.target.recordFile().Path)
 	if err != nil {
 		return nil
 	}
 	defer file.Close()
-	var r record
-	if json.NewDecoder(io.LimitReader(file, maxBytes)).Decode(&r) != nil || r.Ensemble == nil {
+	var saved record
+	if json.NewDecoder(io.LimitReader(file, maxBytes)).Decode(&saved) != nil || saved.Ensemble == nil {
 		return nil
 	}
-	return &r
+	return &saved
 }
 
-// saveRecord replaces the record of the open output. Without one, --resume can only predict saved rows again, so a failure
-// is no reason to stop.
-func (j *job) saveRecord(e *api.Ensemble) {
-	if j.Save == "" {
+// save replaces the record of the open output. Without one, --resume can only predict saved rows again, so a failure is
+// no reason to stop.
+func (r *recorder) save(e *api.Ensemble, out *os.File) {
+	r.remove()
+	info, err := out.Stat()
+	isFile := err == nil && info.Mode().IsRegular() && !r.target.fileAt(r.target.path, output.Predictions).IsStdout()
+	if e == nil || !isFile {
 		return
 	}
-	j.removeRecord()
-	info, err := j.out.Stat()
-	if e == nil || err != nil || !info.Mode().IsRegular() || j.outputAt(j.Save, output.Predictions).IsStdout() {
-		return
-	}
-	if text, err := json.Marshal(j.newRecord(e)); err == nil {
-		_ = j.recordFile().SaveBytes(text)
+	if text, err := json.Marshal(r.recordOf(e)); err == nil {
+		_ = r.target.recordFile().SaveBytes(text)
 	}
 }
 
-func (j *job) removeRecord() {
-	if j.Save != "" && j.readRecord() != nil {
-		os.Remove(j.recordFile().Path)
+func (r *recorder) remove() {
+	if r.read() != nil {
+		os.Remove(r.target.recordFile().Path)
 	}
 }
 
-// checkRecord refuses to append the predictions of an ensemble to those of another.
-func (j *job) checkRecord(e *api.Ensemble) error {
-	if j.earlier == nil || e == nil {
+// check refuses to append the predictions of an ensemble to those of another.
+func (r *recorder) check(e *api.Ensemble) error {
+	if r.earlier == nil || e == nil {
 		return nil
 	}
-	change := j.earlier.change(j.newRecord(e))
-	if change == "" {
-		return nil
+	if change := r.earlier.change(r.recordOf(e)); change != "" {
+		return r.target.otherRun(change)
 	}
-	return j.otherRun(change)
-}
-
-func (j *job) otherRun(change string) error {
-	const text = "%w %s: %s. Restore that, or save under another name to predict all rows alike"
-	return fmt.Errorf(text, errOtherRun, j.csvPath(), change)
+	return nil
 }
 
 // change describes the first difference between an earlier run and this one, or returns "".

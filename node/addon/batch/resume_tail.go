@@ -2,7 +2,6 @@ package batch
 
 import (
 	"encoding/csv"
-	"fmt"
 	"slices"
 	"strings"
 )
@@ -11,7 +10,7 @@ import (
 type resumePoint struct {
 	end       int64  // offset after the last complete row
 	tail      string // what follows it: a row that an interrupted write has truncated, or one that the user has edited
-	copied    []int  // see restoreHeader
+	copied    []int  // see resumableLayout.restore
 	separator rune
 }
 
@@ -47,13 +46,6 @@ func (p resumePoint) firstRow(text string) []string {
 	r.LazyQuotes = true
 	cells, _ := r.Read() // with lazy quotes, only an empty text fails
 	return cells
-}
-
-// editedTailError refuses to delete a tail that may be the user's work.
-func (j *job) editedTailError() error {
-	const text = "%s ends with an incomplete row that may have been edited: %.60q. " +
-		"Delete that row, or complete it and end it with a line break. Then resume again"
-	return fmt.Errorf(text, j.csvPath(), j.resumeAt.tail)
 }
 
 // mayStartOutput reports whether a cell may be the start of a number or a class.

@@ -18,7 +18,7 @@ import (
 
 // A sheet converts CSV output cells to typed workbook cells.
 type sheet struct {
-	Screen
+	show    note.Sink
 	book    *excelize.File
 	stream  *excelize.StreamWriter
 	columns []sheetColumn
@@ -39,23 +39,6 @@ func tooManySheetRows() error {
 	return fmt.Errorf("the table %w, which has at most %s with the header", errNoFit, ml.CountRows(excelize.TotalRows))
 }
 
-// checkSheetRows refuses an input with more rows than the requested workbook can have.
-func (j *job) checkSheetRows() error {
-	if j.format != workbookFormat {
-		return nil
-	}
-	rows, err := j.input.rows(j.Layout)
-	if err != nil {
-		return err
-	}
-	for range excelize.TotalRows {
-		if _, err := rows.NextRaw(); err != nil {
-			return nil // the end, or an error that scanning reports
-		}
-	}
-	return fmt.Errorf("%w. Save it as .csv or .parquet", tooManySheetRows())
-}
-
 // scan checks a row against Excel's limits. One non-numeric cell, such as postcode 01067, makes its whole column text.
 func (s *sheet) scan(line int, cells []string) error {
 	if line > excelize.TotalRows {
@@ -66,7 +49,8 @@ func (s *sheet) scan(line int, cells []string) error {
 			return fmt.Errorf("a cell in line %d %w, which allows %s characters", line, errNoFit, thousands(excelize.TotalCellChars))
 		}
 		if !s.warned && strings.ContainsFunc(cell, isControl) {
-			s.Show(note.Notice("line %d has a control character, which a workbook cannot store. Save as CSV to keep it.", line))
+			const text = "line %d has a control character, which a workbook cannot store. Save as CSV to keep it."
+			s.show(note.Notice(text, line))
 			s.warned = true
 		}
 		if _, _, ok := s.columns[i].number(cell); !ok && line > 1 && !table.IsMissingNumber(cell) {
@@ -104,8 +88,8 @@ func (s *sheet) style(format string) int {
 // plainNumber matches numbers that a spreadsheet stores without loss: not 007, +49, 12E3, or a 16-digit ID.
 var plainNumber = regexp.MustCompile(`^-?(0|[1-9]\d{0,14})([.,]\d{1,30})*(e[-+]\d+)?$`)
 
-// number converts a cell to a spreadsheet number. format is the Excel number format that makes it look as in the CSV file,
-// such as "0.00" for 3.10, or "" if none is needed. ok is false for text.
+// number converts a cell to a spreadsheet number. format is the Excel number format that makes it look as in the CSV
+// file, such as "0.00" for 3.10, or "" if none is needed. ok is false for text.
 func (c sheetColumn) number(cell string) (x float64, format string, ok bool) {
 	bare, percent := strings.CutSuffix(cell, "%")
 	switch {
@@ -116,7 +100,7 @@ func (c sheetColumn) number(cell string) (x float64, format string, ok bool) {
 	case !plainNumber.MatchString(bare):
 		return 0, "", false
 	case c.answer:
-		x, err := parseNumber(cell)
+		x, err := table.ParseDecimal(cell)
 		return x, "", err == nil
 	}
 	x, ok = c.form.Number(bare)

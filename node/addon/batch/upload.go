@@ -8,70 +8,74 @@ import (
 	"slices"
 	"strings"
 
+	"caucus/ml/tablefile"
 	"caucus/node/api"
 )
 
-// An upload is a job whose output goes to the web UI.
+// An upload is the destination of a job whose output goes to the web UI.
 type upload struct {
-	job
-	// predict replies to a chunk, and send passes on its output.
-	predict func(api.Table) (api.ScoredTable, error)
-	send    func(api.PredictedRows)
+	in   *source
+	send func(api.PredictedRows)
 
-	done   float64 // the part of the file that is read
-	result api.PredictedFile
+	done        float64 // the part of the file that is read
+	needsHeader bool
+	result      api.PredictedFile
 }
 
-// newUpload returns the job for a temporary file. Its caller sets predict and send.
-func newUpload(path, sheet string, in *openedFile, card api.Card) *upload {
-	u := &upload{job: job{File: File{Data: path}, input: in, card: card, client: &api.Client{}}}
-	u.Layout.Sheet = sheet
-	u.Layout.Streamed = true
-	u.Progress = func(string) func(float64) {
+// newUpload returns the upload for a temporary file. send passes on the output for each chunk.
+func newUpload(file *openedFile, sheet string, card api.Card, send func(api.PredictedRows)) *upload {
+	u := &upload{send: send}
+	progress := func(string) func(float64) {
 		u.done = 0 // each pass over the file begins anew
 		return func(part float64) { u.done = part }
 	}
-	u.options.Patient = true
-	u.spelling = card.OwnNames
-	u.summary = newSummary(&u.File, card)
+	u.in = newSource(file, tablefile.Layout{Sheet: sheet, Streamed: true}, card, progress)
 	return u
 }
 
-// run predicts the rows that openInput has found.
-func (u *upload) run(ctx context.Context) error {
-	if err := u.predictInTurn(ctx, u.predict, u.sendReply); err != nil {
-		return err
+// run predicts the rows of u.in, which must be open. Even after an error, the result describes the rows that were sent.
+func (u *upload) run(ctx context.Context, predict PredictFunc) (api.PredictedFile, error) {
+	c := newColumns(u.in.card)
+	s := newSummary(c, u.in.notes)
+	j := job{in: u.in, predictor: predict, out: u, options: api.Options{Patient: true}, columns: c, summary: s}
+	err := j.run(ctx)
+	result := u.result
+	result.Noted = api.NewNoted(s.notes)
+	if s.rows == 0 {
+		return result, cmp.Or(err, errors.New("the file has no rows below its header"))
 	}
-	if u.summary.rows == 0 {
-		return errors.New("the file has no rows below its header")
-	}
+	result.Number = c.isRegression
+	result.Summary = s.counts()
+	result.ToCheck = s.rows - s.clear
+	result.Differ = s.differ
+	result.Silent = s.silences()
+	return result, err
+}
+
+func (u *upload) begin(first reply) error {
+	u.needsHeader = true
+	u.result.Revision = first.Revision
 	return nil
 }
 
-// sendReply is writeReply for the web UI.
-func (u *upload) sendReply(r reply) error {
-	if err := cmp.Or(r.err, failedVotes(r.Votes)); err != nil {
-		return err
-	}
-	header, rows, err := u.readReply(r)
-	if err != nil {
-		return err
-	}
-	text, confidence := r.Rows, r.Confidence[1:]
-	if u.summary.members == nil {
-		if err := u.setColumns(r.ScoredTable, header); err != nil {
-			return err
-		}
-		text, confidence = u.bom+r.Header+r.Rows, r.Confidence
-		u.result.Revision = r.Revision
+func (u *upload) write(r reply) error {
+	text := r.Rows
+	confidence := r.Confidence[1:]
+	if u.needsHeader {
+		text = u.in.bom + r.Header + r.Rows
+		confidence = r.Confidence
+		u.needsHeader = false
 	}
 	if r.Revision != u.result.Revision {
 		u.result.Revision = api.MixedRevision
 	}
-	u.rememberModels(r.Ensemble)
 	u.addToPreview(r.Preview)
-	u.summary.addReply(r.ScoredTable, rows)
-	u.send(api.PredictedRows{Lines: splitRecords(text), Confidence: u.suffixes(confidence), Rows: u.summary.rows, Done: u.done})
+	u.send(api.PredictedRows{
+		Lines:      splitRecords(text),
+		Confidence: u.suffixes(confidence),
+		Rows:       r.first + len(r.rows),
+		Done:       u.done,
+	})
 	return nil
 }
 
@@ -92,26 +96,11 @@ func (u *upload) addToPreview(chunk *api.TablePreview) {
 	p.Rows += chunk.Rows
 }
 
-// finish returns the last event. err is what has ended the job early, or nil.
-func (u *upload) finish(err *api.Problem) api.PredictedFile {
-	s, result := &u.summary, u.result
-	result.Problem = err
-	result.Noted = api.NewNoted(s.notes)
-	if s.rows > 0 {
-		result.Number = s.number
-		result.Summary = s.counts()
-		result.ToCheck = s.rows - s.clear
-		result.Differ = s.differ
-		result.Silent = s.silences()
-	}
-	return result
-}
-
 // suffixes returns each row as the end of a line of the output.
 func (u *upload) suffixes(rows [][]string) []string {
 	var text strings.Builder
 	w := csv.NewWriter(&text)
-	w.Comma = u.in.Separator()
+	w.Comma = u.in.rows.Separator()
 	for _, cells := range rows {
 		_ = w.Write(append([]string{""}, cells...)) // cannot fail in memory
 	}

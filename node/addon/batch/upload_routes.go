@@ -2,6 +2,7 @@ package batch
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -52,15 +53,12 @@ func (s UploadReader) predictUpload(c *gin.Context) (any, error) {
 		}
 		defer release()
 	}
-	return nil, s.withUpload(c, func(u *upload) error {
+	return nil, s.withUpload(c, func(file *openedFile, card api.Card) error {
 		s.server.ServeFeeds(c, func(ctx context.Context, send func(string, any) bool) {
-			u.predict = func(chunk api.Table) (api.ScoredTable, error) { return s.predictChunk(c, chunk) }
-			u.send = func(rows api.PredictedRows) { send("rows", rows) }
-			err := s.inTurn(c, func() error { return u.openInput(ctx) })
-			if err == nil {
-				err = u.run(ctx)
-			}
-			result := u.finish(s.problemOf(err))
+			u := newUpload(file, c.Query("sheet"), card, func(rows api.PredictedRows) { send("rows", rows) })
+			u.in.images.shortenNames = s.files.StripDir
+			result, err := s.predictRows(ctx, c, u)
+			result.Problem = s.problemOf(err)
 			result.Notes = s.files.StripDirs(result.Notes)
 			send("result", result)
 		})
@@ -68,19 +66,27 @@ func (s UploadReader) predictUpload(c *gin.Context) (any, error) {
 	})
 }
 
+// predictRows opens and runs an upload. The result has its notes even after an error.
+func (s UploadReader) predictRows(ctx context.Context, c *gin.Context, u *upload) (api.PredictedFile, error) {
+	if err := s.inTurn(c, func() error { return u.in.open(nil) }); err != nil {
+		return api.PredictedFile{Noted: api.NewNoted(u.in.notes)}, err
+	}
+	return u.run(ctx, func(chunk api.Table) (api.ScoredTable, error) { return s.predictChunk(c, chunk) })
+}
+
 // listSheets serves POST /sheets/{name}. No row leaves this node.
 func (s UploadReader) listSheets(c *gin.Context) (any, error) {
 	defer server.DiscardBody(c)
 	var sheets api.Sheets
-	err := s.withUpload(c, func(u *upload) (err error) {
-		sheets.Names, sheets.Default, err = tablefile.Sheets(u.input.file)
+	err := s.withUpload(c, func(file *openedFile, _ api.Card) (err error) {
+		sheets.Names, sheets.Default, err = tablefile.Sheets(file.file)
 		return err
 	})
 	return sheets, err
 }
 
-// withUpload saves the request's body, and calls use with a job for it.
-func (s UploadReader) withUpload(c *gin.Context, use func(*upload) error) error {
+// withUpload saves the request's body, and calls use with that file and a card that describes the team.
+func (s UploadReader) withUpload(c *gin.Context, use func(*openedFile, api.Card) error) error {
 	isTrusted := s.server.HasPassword(c.Request) && s.server.IsLocal(c.Request)
 	if !isTrusted {
 		if err := s.checkRemote(c); err != nil {
@@ -98,9 +104,7 @@ func (s UploadReader) withUpload(c *gin.Context, use func(*upload) error) error 
 		card.OwnNames = v.Schema.Spelling
 		card.External = v.Asked.HasExternalVoter()
 		card.ID = v.Self.IDColumn()
-		u := newUpload(path, c.Query("sheet"), in, card)
-		u.shortenNames = s.files.StripDir
-		return use(u)
+		return use(in, card)
 	})
 }
 
@@ -138,7 +142,7 @@ func (s UploadReader) predictChunk(c *gin.Context, chunk api.Table) (scored api.
 		scored, err = s.server.PredictChunk(c, chunk)
 		return err
 	})
-	return scored, err
+	return scored, cmp.Or(err, failedVotes(scored.Votes))
 }
 
 // inTurn calls work. A guest first waits for the guests that have come earlier.

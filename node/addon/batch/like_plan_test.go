@@ -1,13 +1,12 @@
 package batch
 
 import (
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"caucus/ml/images"
 	"caucus/ml/tablefile"
+	"caucus/node/note"
 )
 
 func TestSampleIDsMatchImageFileNames(t *testing.T) {
@@ -19,16 +18,17 @@ func TestSampleIDsMatchImageFileNames(t *testing.T) {
 		"id,cat,dog 8,0.5,0.5":       `needs a column "id"`,
 	} {
 		names, row, _ := strings.Cut(text, " ")
-		s := sample{excerpt: excerpt{names: strings.Split(names, ","), separator: ','}, folder: []images.File{{Path: "test/7.jpg"}}}
-		s.Say, s.card.Target = func(string, ...any) {}, "label"
+		s := Sample{excerpt: excerpt{names: strings.Split(names, ","), separator: ','}, folder: []images.File{{Path: "test/7.jpg"}}}
+		s.card.Target = "label"
+		w := NewWriter(&s, false, func(...note.Note) {})
 		for cell := range strings.SplitSeq(row, ",") {
 			s.values = append(s.values, []string{cell})
 		}
 		var got strings.Builder
-		if err := s.makePlan([]string{"picture"}, []string{"cat", "dog"}); err != nil {
+		if err := w.Plan([]string{"picture"}, []string{"cat", "dog"}); err != nil {
 			got.WriteString(err.Error())
 		} else {
-			s.write(&got, [][]string{{"test/7.jpg", "0.9", "0.1", "cat"}}, false)
+			w.Write(&got, [][]string{{"test/7.jpg", "0.9", "0.1", "cat"}}, false)
 		}
 		if !strings.Contains(got.String(), want) || strings.Contains(got.String(), "test/") {
 			t.Errorf("%s: got %s, want %s", text, &got, want)
@@ -67,21 +67,18 @@ func TestPredictionsNeverOverwriteSampleIDColumn(t *testing.T) {
 		{"Id,Pred 1,? 2,?", "age,Pred 30,?", "1,52.5"},
 	} {
 		lines, file := strings.Fields(c.sample), strings.Fields(c.file)
-		s := sample{excerpt: *newExcerpt(strings.Split(lines[0], ","), ',')}
-		s.Say, s.card.Target = func(string, ...any) {}, "answer"
+		s := Sample{excerpt: *newExcerpt(strings.Split(lines[0], ","), ',')}
+		s.card.Target = "answer"
+		w := NewWriter(&s, false, func(...note.Note) {})
 		for _, line := range lines[1:] {
 			s.add(strings.Split(line, ","))
 		}
-		path := filepath.Join(t.TempDir(), "file.csv")
-		if err := os.WriteFile(path, []byte(strings.Join(file, "\n")), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		s.input, _ = openExcerpt(path, tablefile.Layout{})
+		s.ReadInput(strings.NewReader(strings.Join(file, "\n")), tablefile.Layout{})
 		var got strings.Builder
-		if err := s.makePlan(strings.Split(file[0], ","), nil); err != nil {
+		if err := w.Plan(strings.Split(file[0], ","), nil); err != nil {
 			got.WriteString(err.Error())
 		} else {
-			s.write(&got, [][]string{strings.Split(file[1]+",52.5", ",")}, false)
+			w.Write(&got, [][]string{strings.Split(file[1]+",52.5", ",")}, false)
 		}
 		if !strings.Contains(got.String(), c.want) {
 			t.Errorf("%+v: got %s", c, &got)
@@ -97,14 +94,15 @@ func TestSampleValuesSelectProbabilityOrClassOutput(t *testing.T) {
 		"id,F1,AUC|7,0,0": "If it is also for sold: make one sample per",
 	} {
 		names, row, _ := strings.Cut(text, "|")
-		s := sample{excerpt: *newExcerpt(strings.Split(names, ","), ',')}
-		s.Say, s.card.Target = func(string, ...any) {}, "sold"
+		s := Sample{excerpt: *newExcerpt(strings.Split(names, ","), ',')}
+		s.card.Target = "sold"
+		w := NewWriter(&s, false, func(...note.Note) {})
 		s.add(strings.Split(row, ","))
 		var got strings.Builder
-		if err := s.makePlan([]string{"id"}, []string{"0", "1"}); err != nil {
+		if err := w.Plan([]string{"id"}, []string{"0", "1"}); err != nil {
 			got.WriteString(err.Error())
 		} else {
-			s.write(&got, [][]string{{"7", "0.9", "0.1", "0"}}, false)
+			w.Write(&got, [][]string{{"7", "0.9", "0.1", "0"}}, false)
 		}
 		if !strings.Contains(got.String(), want) {
 			t.Errorf("%s: got %s, want %s", text, &got, want)
