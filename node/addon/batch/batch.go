@@ -24,6 +24,7 @@ import (
 	"caucus/internal/output"
 	"caucus/ml"
 	"caucus/ml/tablefile"
+	"caucus/node/addon/batch/submission"
 	"caucus/node/api"
 	"caucus/node/note"
 )
@@ -96,10 +97,10 @@ func (f File) withFiles(ctx context.Context, use func(from *openedFile, to targe
 // nodeRun reads the sample submission, connects to the node, and opens the input for its model.
 func (f File) nodeRun(ctx context.Context, from *openedFile, to target, connect Connector, o api.Options) (*run, error) {
 	o.Patient = true
-	var sample *Sample
+	var sample *submission.Sample
 	var err error
 	if f.Like != "" {
-		if sample, err = ReadSample(f.Like); err != nil {
+		if sample, err = submission.ReadSample(f.Like); err != nil {
 			return nil, err
 		}
 		o.For = cmp.Or(o.For, api.ForAnyone) // by default, no extra weight for this node in a submission
@@ -118,7 +119,7 @@ func (f File) nodeRun(ctx context.Context, from *openedFile, to target, connect 
 	c := f.columns(card)
 	var l layout
 	if sample != nil {
-		writer := NewWriter(sample, f.Probabilities, f.Show)
+		writer := submission.NewWriter(sample, f.Probabilities, f.Show)
 		like := submissionLayout{in: in, columns: c, sample: sample, writer: writer}
 		err = like.open(ctx, client, to.format)
 		l = like

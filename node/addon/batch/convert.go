@@ -11,6 +11,7 @@ import (
 
 	"caucus/internal/output"
 	"caucus/ml"
+	"caucus/node/addon/batch/submission"
 	"caucus/node/note"
 )
 
@@ -55,7 +56,7 @@ func (c converter) sheetColumns(final []finalColumn) []sheetColumn {
 	types := make([]sheetColumn, len(final))
 	for i, column := range final {
 		switch source := column.source; {
-		case source == RowNumber:
+		case source == submission.RowNumber:
 		case source >= len(c.in.rows.Header()):
 			types[i] = sheetColumn{answer: true, text: hasTextClasses && c.isVote(source)}
 		default:

@@ -54,7 +54,7 @@ type resumableLayout interface {
 // A finalColumn is a column of a workbook or a Parquet file.
 type finalColumn struct {
 	name   string // empty to keep the name in a Parquet input
-	source int    // index in a row of a reply, or RowNumber
+	source int    // index in a row of a reply, or submission.RowNumber
 	cell   int    // index in a row of the CSV output, unless the column is copied from a Parquet input
 }
 

@@ -11,6 +11,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/ml/tablefile"
+	"caucus/node/addon/batch/submission"
 	"caucus/node/api"
 )
 
@@ -18,8 +19,8 @@ import (
 type submissionLayout struct {
 	in      *source
 	columns *columns
-	sample  *Sample
-	writer  *Writer
+	sample  *submission.Sample
+	writer  *submission.Writer
 }
 
 // open tells the sample about the model, opens the input, and tells the sample about that.

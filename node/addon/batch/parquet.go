@@ -10,6 +10,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/ml/tablefile/parquetfile"
+	"caucus/node/addon/batch/submission"
 )
 
 // A cellColumn is a column of the Parquet output that is converted from the CSV output.
@@ -54,7 +55,7 @@ func (c converter) parquetColumns() (all []parquetfile.OutputColumn, converted [
 	types := c.sheetColumns(final)
 	classes := c.classType()
 	for i, column := range final {
-		isInput := column.source != RowNumber && !types[i].answer
+		isInput := column.source != submission.RowNumber && !types[i].answer
 		if isInput && c.in.rows.IsParquet() {
 			all = append(all, parquetfile.OutputColumn{Name: column.name, Copy: column.source})
 			continue

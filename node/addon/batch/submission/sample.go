@@ -1,4 +1,8 @@
-package batch
+// Package submission writes predictions in the format of a competition's sample submission (--like).
+//
+// A [Sample] compares its columns with those of the input and the model, to tell the IDs from the predictions. A
+// [Writer] fills these columns from the rows of a node's replies, and checks the finished output against the sample.
+package submission
 
 import (
 	"fmt"
