@@ -29,16 +29,16 @@ func TestRemovalNeedsValidAdministratorSignature(t *testing.T) {
 			bo, cy, eve := start(t, root, "bo"), start(t, root, "cy"), start(t, root, "eve")
 			ana := start(t, root, "ana", asAdmin)
 			elsewhere := ana.SignedRemoval(cy.Self())
-			if err := ana.Leave(); err != nil {
+			if err := ana.Joiner.Leave(); err != nil {
 				t.Fatal(err)
 			}
 			ana.stop(ana.Close)
 			ana = start(t, root, "ana", asAdmin)
 			ana.invite(bo, cy, eve)
 			eve.sees("ana bo cy")
-			before := bo.TeamTag()
+			before := bo.Membership().Tag()
 			eve.SendRemoval(c.change(ana.SignedRemoval(cy.Self()), eve.SignedRemoval(cy.Self()), elsewhere))
-			if isObeyed := bo.TeamTag() != before; isObeyed != c.isObeyed {
+			if isObeyed := bo.Membership().Tag() != before; isObeyed != c.isObeyed {
 				t.Errorf("obeyed: %v, want %v", isObeyed, c.isObeyed)
 			}
 		})
@@ -76,7 +76,7 @@ func TestRemovalCannotClaimAdminRoleInTeamWithoutAdmin(t *testing.T) {
 		bo.join(eve)
 		time.Sleep(time.Minute)
 		for _, n := range []*node{ana, bo} {
-			if admin := n.Admin(); admin.ID != "" || !slices.Equal(admin.Conflicts, []string{"eve"}) {
+			if admin := n.Membership().Administrator(); admin.ID != "" || !slices.Equal(admin.Conflicts, []string{"eve"}) {
 				t.Errorf("%s has %+v", n.Self().Name, admin)
 			}
 		}
@@ -96,7 +96,7 @@ func TestStoredRemovalWithoutSignatureStillOpens(t *testing.T) {
 		ana.invite(start(t, root, "bo"))
 		ana.sees("bo")
 		ana.remove("bo")
-		if got := ana.Removals(); len(got) != 2 || got[0].Name != "cy" || got[1].Name != "bo" {
+		if got := ana.Membership().Removals; len(got) != 2 || got[0].Name != "cy" || got[1].Name != "bo" {
 			t.Errorf("got %+v", got)
 		}
 	})

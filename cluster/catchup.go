@@ -1,238 +1,237 @@
 package cluster
 
 import (
+	"context"
 	"encoding/json"
-	"slices"
+	"errors"
+	"strings"
 	"time"
 
 	"caucus/cluster/identity"
 	"caucus/cluster/ledger"
+	"caucus/cluster/membership"
+	"caucus/cluster/session"
 )
 
-// An offer is what a node tells a present or former member about the team's removals.
-type offer struct {
-	Chain ledger.Chain `json:"rotations,omitempty"`
+// Limits of peers' replies.
+const (
+	maxListBytes    = 256 << 10
+	maxHistoryBytes = 320 << 10
+	maxRightsBytes  = 128 << 10
+)
 
-	// Only a key on the last list gets these.
-	Token string    `json:"token,omitempty"`
-	Tags  []TeamTag `json:"tags,omitempty"`
+// A syncer exchanges membership records over the sessions, and hands what it learns to the Keeper.
+//
+// Members with the same token compare digests of their records when a session begins, and after news. If those differ,
+// they fetch each other's records. A team without records sends no digests.
+type syncer struct {
+	config   Config
+	tasks    *tasks
+	sessions *session.Manager
+	roster   *Roster
+	keeper   *Keeper
+
+	switching chan struct{} // full until a node with a link's token knows which team that is; see switchToken
+	fetching  chan struct{} // full while the node fetches records; see onDigest
 }
 
-// token returns the offered token, if the last rotation names it.
-func (o offer) token() (_ identity.Token, ok bool) {
-	token, err := identity.ParseToken(o.Token)
-	return token, err == nil && ledger.IDOf(token) == o.Chain.Head().Token
-}
-
-// membership implements session.Membership.
-type membership struct{ c *Cluster }
-
-func (m membership) IsLockedOut() bool { return m.c.RemovalStatus().IsLockedOut }
-
-func (m membership) Admits(peer identity.ID) bool {
-	m.c.mu.Lock()
-	defer m.c.mu.Unlock()
-	return m.c.mayConnect(peer)
-}
-
-func (m membership) Offer(peer identity.ID) []byte {
-	text, _ := json.Marshal(m.c.offerFor(peer)) // cannot fail for these types
-	return text
-}
-
-func (m membership) Receive(peer identity.ID, tokenNumber uint64, text []byte) bool {
-	var theirs offer
-	if json.Unmarshal(text, &theirs) != nil {
-		return false
+func newSyncer(config Config, tasks *tasks, sessions *session.Manager, keeper *Keeper) *syncer {
+	s := &syncer{
+		config:    config,
+		tasks:     tasks,
+		sessions:  sessions,
+		roster:    keeper.roster,
+		keeper:    keeper,
+		switching: make(chan struct{}, 1),
+		fetching:  make(chan struct{}, 1),
 	}
-	if m.c.takeOffer(peer, theirs) == ledger.Unrelated {
-		m.c.noteOtherToken(peer, tokenNumber)
-	}
-	own, _ := m.c.config.Folder.Token()
-	return theirs.Chain.Head().Token == ledger.IDOf(own) && theirs.Chain.Head().Lists(peer)
+	sessions.Handle(topicTeam, s.serveList)
+	sessions.Handle(topicHistory, s.serveHistory)
+	sessions.Handle(topicDigest, noAnswer(s.onDigest))
+	sessions.Handle(topicAdmin, noAnswer(s.onPin))
+	sessions.Handle(topicDeparture, noAnswer(s.onDeparture))
+	sessions.Handle(topicToken, s.onNewToken)
+	sessions.Handle(topicRotated, noAnswer(s.onRotated))
+	return s
 }
 
-func (c *Cluster) offerFor(peer identity.ID) (o offer) {
-	c.tokenMu.Lock()
-	defer c.tokenMu.Unlock()
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	token, _ := c.config.Folder.Token()
-	h := c.history.of(token)
-	isKnown := c.known[peer] != nil && !c.known[peer].lastSeen.IsZero()
-	wasMember := isKnown || h.Chain.Mentions(peer)
-	if !wasMember || h.Departures.HasLeft(peer) || c.isBarred(peer) {
-		return o
+// greet compares records with a peer whose session has begun.
+func (s *syncer) greet(peer identity.ID) {
+	s.keeper.tellPin(peer)
+	s.keeper.tellDigest(peer)
+	s.learnTokenNumber(peer)
+
+	// Ask whether the administrator has left, since this node's inviter may not have known that.
+	s.awaitSwitch()
+	if s.roster.Membership().Administrator().Former != "" && s.sessions.IsConnected(peer) {
+		s.fetchRemovals(peer)
 	}
-	var proved ledger.TokenID
-	if isKnown {
-		proved = c.known[peer].provedToken
-	}
-	o.Chain = h.Chain.VisibleTo(peer, proved)
-	if head := h.Chain.Head(); head.Lists(peer) && head.Token == ledger.IDOf(token) {
-		o.Token = token.String()
-		o.Tags = c.teamTags()
-	}
-	return o
 }
 
-// takeOffer acts on a peer's rotations. If that changes the token, all sessions end, so that those peers catch up too.
-func (c *Cluster) takeOffer(from identity.ID, theirs offer) ledger.Verdict {
-	c.tokenMu.Lock()
-	defer c.tokenMu.Unlock()
-	before := c.TeamTag()
-	peers := c.sessions.Peers()
-	verdict, err := c.applyOffer(from, theirs)
+// switchToken adopts the token with which this node has joined a peer, and learns from that peer who is in the team.
+// before lists the earlier teammates.
+func (s *syncer) switchToken(ctx context.Context, peer identity.ID, token membership.TokenSet, before membership.List) error {
+	s.switching <- struct{}{}
+	defer func() { <-s.switching }()
+	old := s.roster.Membership().Token
+	err := s.keeper.adoptToken(peer, token)
+	theirs, _ := s.fetchList(ctx, peer) // an empty one proves nothing, and removes nobody
+	s.keeper.update(membership.Joined{
+		Peer:      peer,
+		Theirs:    theirs,
+		Number:    token.Number,
+		Before:    before,
+		OldToken:  old,
+		Connected: s.roster.connected(),
+	})
+	s.takeListedPin(peer, theirs) // the administrator decides which removals count
+	s.fetchHistory(ctx, peer)
+	s.takeListedRemovals(theirs)
+	s.keeper.announceHistory()
+	s.keeper.tellPin(peer) // its session may have begun before this node had the token
+	return err
+}
+
+// awaitSwitch waits for a running switchToken. Until that ends, a token from a removal looks like a team's first.
+func (s *syncer) awaitSwitch() {
+	s.switching <- struct{}{}
+	<-s.switching
+}
+
+// learnTokenNumber asks a peer what a token file does not say: how often the team has replaced its token, and whom it
+// has removed.
+func (s *syncer) learnTokenNumber(peer identity.ID) {
+	team := s.roster.Membership()
+	number := s.sessions.TokenNumber(peer, team.Token)
+	if s.config.Sources.TokenFile == nil || team.Number > 0 || number == 0 {
+		return
+	}
+	theirs, ok := s.fetchList(s.tasks.ctx, peer)
+	if !ok {
+		return // the next session tries again
+	}
+	// A failed write of the token is retried.
+	effects := s.keeper.updateBetweenChanges(membership.NumberLearnt{Token: team.Token, Number: number, Tags: theirs.Tags})
+	if effects.Token != nil {
+		s.takeListedPin(peer, theirs)
+		s.fetchHistory(s.tasks.ctx, peer)
+		s.takeListedRemovals(theirs)
+	}
+}
+
+func (s *syncer) serveList(context.Context, identity.ID, []byte) ([]byte, error) {
+	return json.Marshal(s.roster.Membership().List())
+}
+
+func (s *syncer) fetchList(ctx context.Context, peer identity.ID) (_ membership.List, ok bool) {
+	ctx, cancel := context.WithTimeout(ctx, session.HandshakeTimeout)
+	defer cancel()
+	return askJSON[membership.List](ctx, s.sessions, peer, topicTeam, nil, maxListBytes)
+}
+
+// fetchRemovals catches up on signed removals, which a node lacks if its inviter's list did not arrive.
+func (s *syncer) fetchRemovals(peer identity.ID) {
+	if theirs, ok := s.fetchList(s.tasks.ctx, peer); ok {
+		s.takeListedPin(peer, theirs)
+		s.takeListedRemovals(theirs)
+	}
+}
+
+// takeListedPin learns from a peer's list who the administrator is, or that she has left meanwhile.
+func (s *syncer) takeListedPin(peer identity.ID, theirs membership.List) {
+	s.keeper.update(membership.ResignationListed{Theirs: theirs, Connected: s.roster.connected()})
+	if theirs.Pin != nil {
+		s.keeper.update(membership.PinShown{From: peer, Pin: *theirs.Pin, Connected: s.roster.connected()})
+	}
+}
+
+func (s *syncer) takeListedRemovals(theirs membership.List) {
+	s.keeper.update(membership.RemovalsListed{Theirs: theirs, Connected: s.roster.connected(), Now: time.Now()})
+}
+
+func (s *syncer) onPin(from identity.ID, body []byte) {
+	s.awaitSwitch()
+	var m membership.PinMessage
+	if json.Unmarshal(body, &m) != nil || m.Token != s.roster.Membership().Tag().Seal() {
+		return
+	}
+	s.keeper.update(membership.PinShown{From: from, Pin: m.Pin, Connected: s.roster.connected()})
+	if s.roster.Membership().LacksRemovals(m) {
+		s.fetchRemovals(from)
+	}
+}
+
+func (s *syncer) onDigest(from identity.ID, body []byte) {
+	s.awaitSwitch()
+	s.fetching <- struct{}{} // one at a time, since most peers have the same news
+	defer func() { <-s.fetching }()
+	digest := string(body)
+	team := s.roster.Membership()
+	hasSameToken := strings.HasPrefix(digest, team.Tag().Seal())
+	if hasSameToken && digest != team.Digest() && s.sessions.IsConnected(from) {
+		s.fetchHistory(s.tasks.ctx, from)
+	}
+}
+
+func (s *syncer) serveHistory(_ context.Context, _ identity.ID, seal []byte) ([]byte, error) {
+	team := s.keeper.settled()
+	if string(seal) != team.Tag().Seal() { // a session can be older or newer than this node's token
+		return nil, nil
+	}
+	return json.Marshal(team.Records())
+}
+
+// fetchHistory takes a peer's records. After a failure, the next session tries again.
+func (s *syncer) fetchHistory(ctx context.Context, peer identity.ID) {
+	ctx, cancel := context.WithTimeout(ctx, 2*s.config.Pace)
+	defer cancel()
+	seal := []byte(s.roster.Membership().Tag().Seal())
+	theirs, ok := askJSON[membership.Records](ctx, s.sessions, peer, topicHistory, seal, maxHistoryBytes)
+	if !ok {
+		return
+	}
+	before := s.roster.Membership().Digest()
+	s.keeper.updateBetweenChanges(membership.ChainShown{Chain: theirs.Chain})
+	s.keeper.takeOffer(peer, membership.Offer{Chain: theirs.Chain})
+	s.keeper.takeDepartures(theirs.Departures...)
+	if s.roster.Membership().Digest() != before {
+		s.keeper.announceHistory()
+	}
+}
+
+func (s *syncer) onDeparture(_ identity.ID, message []byte) {
+	var d ledger.Departure
+	if json.Unmarshal(message, &d) == nil && s.keeper.takeDepartures(d) {
+		s.keeper.announceHistory()
+	}
+}
+
+// newToken is the message that a node sends to the others when it removes a member.
+type newToken struct {
+	Token    string           `json:"token"`
+	Rotation *ledger.Rotation `json:"rotation"`
+}
+
+// onNewToken accepts the new team token that a member sends after removing somebody.
+func (s *syncer) onNewToken(_ context.Context, from identity.ID, message []byte) ([]byte, error) {
+	var m newToken
+	if err := json.Unmarshal(message, &m); err != nil {
+		return nil, err
+	}
+	token, err := identity.ParseToken(m.Token)
 	if err != nil {
-		c.config.Log.Debug("taking a member's removals failed", "id", from, "error", err)
+		return nil, err
 	}
-	if c.TeamTag() != before {
-		c.reconnect(peers)
+	if m.Rotation == nil {
+		return nil, errors.New("a new token lacks its signed rotation")
 	}
-	return verdict
+	return nil, s.keeper.takeRotation(from, *m.Rotation, token)
 }
 
-func (c *Cluster) reconnect(peers map[identity.ID]identity.ID) {
-	for id := range peers {
-		c.sessions.Drop(id)
+// onRotated waits briefly for the token that a peer has got. Without it, their session ends, so that they catch up.
+func (s *syncer) onRotated(from identity.ID, seal []byte) {
+	s.tasks.pause(s.config.Pace)
+	if !s.roster.Membership().HasSeal(string(seal)) {
+		s.sessions.Drop(from)
 	}
-	time.AfterFunc(c.config.Pace/25, c.wake) // once the sessions have ended
-}
-
-// applyOffer is the one place that judges a peer's rotations. The caller must hold c.tokenMu.
-func (c *Cluster) applyOffer(from identity.ID, theirs offer) (ledger.Verdict, error) {
-	own, _ := c.config.Folder.Token()
-	c.mu.Lock()
-	ours := c.history.of(own).Chain
-	pinned := c.teamPin()
-	c.mu.Unlock()
-	verdict, fork := ledger.Compare(ours, ledger.IDOf(own), theirs.Chain)
-	if pinned != nil && verdict != ledger.Keep {
-		if r, found := c.findUnauthorised(fork, pinned.ID); found {
-			c.refuse(from, c.removalsIn(ledger.Chain{r})...)
-			return verdict, NotAdminError{pinned.Name}
-		}
-	}
-	switch verdict {
-	case ledger.Same, ledger.Follow:
-		return verdict, c.follow(fork, theirs)
-	case ledger.Yield:
-		defer c.noteConflict(Conflict{By: fork.Ours[0].Author, ByName: authorName(fork.Ours[0])})
-		return verdict, c.follow(fork, theirs)
-	case ledger.Merge:
-		return verdict, c.merge(fork, theirs.Tags)
-	case ledger.Split:
-		c.noteSplit(fork)
-		c.refuse(from)
-	case ledger.Keep:
-		if len(fork.Theirs) > 0 {
-			c.refuse(from)
-		}
-	}
-	return verdict, nil
-}
-
-// findUnauthorised returns the peer's first rotation that the administrator has neither made nor resigned before.
-func (c *Cluster) findUnauthorised(fork ledger.Fork, admin identity.ID) (_ ledger.Rotation, found bool) {
-	var seals []string
-	c.mu.Lock()
-	for _, tag := range c.teamTags() {
-		seals = append(seals, tag.seal())
-	}
-	for _, r := range c.currentHistory().Chain { // a node that is behind has never had these tokens
-		seals = append(seals, r.Seal)
-	}
-	c.mu.Unlock()
-	hasResignation := func(r ledger.Rotation) bool {
-		author, text, err := identity.Verify(r.Resignation)
-		isOfTeam := slices.ContainsFunc(seals, func(seal string) bool { return string(text) == resignationMagic+seal })
-		return err == nil && author == admin && isOfTeam
-	}
-	if slices.ContainsFunc(fork.Common, hasResignation) { // a node that is behind still has the administrator's token
-		return ledger.Rotation{}, false
-	}
-	for _, r := range fork.Theirs {
-		if hasResignation(r) {
-			break
-		}
-		if r.Author != admin {
-			return r, true
-		}
-		seals = append(seals, r.Seal)
-	}
-	return ledger.Rotation{}, false
-}
-
-// follow takes the peer's branch. Without its token, this node is behind from now on.
-func (c *Cluster) follow(fork ledger.Fork, theirs offer) error {
-	chain := fork.Followed()
-	token, hasToken := theirs.token()
-	c.mu.Lock()
-	isOld := hasToken && c.hasHad(token)
-	c.mu.Unlock()
-	switch {
-	case isOld:
-	case hasToken && chain.Head().Lists(c.self):
-		return c.changeToken(tokenChange{
-			token:    token,
-			number:   chain.Head().Number,
-			chain:    chain,
-			tags:     theirs.Tags,
-			removals: c.removalsIn(fork.Theirs),
-		})
-	case len(fork.Theirs) > 0:
-		c.fallBehind(fork)
-	}
-	return nil
-}
-
-// merge ends a fork with a fresh token, if this node is on both lists and may remove.
-func (c *Cluster) merge(fork ledger.Fork, theirTags []TeamTag) error {
-	counted := fork.Counted()
-	status := c.RemovalStatus()
-	switch {
-	case status.IsLockedOut:
-		return nil
-	case !counted.Theirs.Head().Lists(c.self):
-		c.fallBehind(counted)
-		return nil
-	case status.IsBehind, !counted.Ours.Head().Lists(c.self), c.checkMayRemove(c.self) != nil:
-		return nil
-	}
-	change := c.rotate(c.newToken(), fork.Merged())
-	change.tags = theirTags
-	change.removals = c.removalsIn(counted.Theirs)
-	return c.changeToken(change)
-}
-
-// fallBehind records that the peer's branch has replaced this node's token.
-func (c *Cluster) fallBehind(fork ledger.Fork) {
-	chain := fork.Followed()
-	removals := c.removalsIn(fork.Theirs)
-	c.mu.Lock()
-	c.history = c.currentHistory()
-	c.history.Chain = chain
-	c.mu.Unlock()
-	c.dropUnlisted(chain.Head())
-	c.mu.Lock()
-	c.applyChain(chain, removals)
-	c.unlockAndSave()
-	c.announceHistory()
-}
-
-func (c *Cluster) noteConflict(conflict Conflict) {
-	c.mu.Lock()
-	defer c.unlockAndNotify()
-	c.history.Conflict = conflict
-}
-
-// removalsIn returns who has removed whom in some rotations.
-func (c *Cluster) removalsIn(chain ledger.Chain) (removals []storedRemoval) {
-	for _, r := range chain {
-		s, author, err := parseStatement(r.Statement)
-		if err == nil && author == r.Author && slices.Contains(r.Removed, s.Removed) {
-			removals = append(removals, c.storedRemovalOf(s, author, r.Statement))
-		}
-	}
-	return removals
 }

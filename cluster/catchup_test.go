@@ -52,7 +52,7 @@ func (r roster) wake(names string) {
 
 func (r roster) removeKeeping(by, name string) {
 	r.t.Helper()
-	if _, _, err := r.nodes[by].Remove(r.t.Context(), name, cluster.Keep{Offline: true}); err != nil {
+	if _, _, err := r.nodes[by].Remover.Remove(r.t.Context(), name, cluster.Keep{Offline: true}); err != nil {
 		r.t.Error(err)
 	}
 	time.Sleep(15 * time.Second)
@@ -61,10 +61,10 @@ func (r roster) removeKeeping(by, name string) {
 // expectTeam checks that exactly these nodes share a token, and that they see only each other.
 func (r roster) expectTeam(names string) {
 	r.t.Helper()
-	tag := r.nodes[strings.Fields(names)[0]].TeamTag()
+	tag := r.nodes[strings.Fields(names)[0]].Membership().Tag()
 	for name, n := range r.nodes {
 		isMember := strings.Contains(names, name)
-		if hasToken := n.TeamTag() == tag; hasToken != isMember {
+		if hasToken := n.Membership().Tag() == tag; hasToken != isMember {
 			r.t.Fatalf("%s has the token of %s: %t", name, names, hasToken)
 		}
 		if isMember {
@@ -81,8 +81,8 @@ func TestOfflineMemberCatchesUpOnMembershipChanges(t *testing.T) {
 			r.removeKeeping("ana", "di")
 			r.wake("bo")
 			r.expectTeam("ana bo eve")
-			if bo := r.nodes["bo"]; len(bo.Away()) > 0 || len(bo.Removals()) != 2 {
-				r.t.Errorf("bo waits for %v, after %v", bo.Away(), bo.Removals())
+			if bo := r.nodes["bo"]; len(bo.Away()) > 0 || len(bo.Membership().Removals) != 2 {
+				r.t.Errorf("bo waits for %v, after %v", bo.Away(), bo.Membership().Removals)
 			}
 		},
 		"a remover that is killed has told one member": func(r roster) {
@@ -90,7 +90,7 @@ func TestOfflineMemberCatchesUpOnMembershipChanges(t *testing.T) {
 			ana.RemoveTelling(r.nodes["cy"].Self(), r.nodes["bo"].Self())
 			ana.stop(ana.Kill)
 			time.Sleep(15 * time.Second)
-			if di := r.nodes["di"]; di.TeamTag() != ana.TeamTag() {
+			if di := r.nodes["di"]; di.Membership().Tag() != ana.Membership().Tag() {
 				r.t.Errorf("di has the old token, and sees %s", di.online())
 			}
 		},
@@ -102,7 +102,7 @@ func TestOfflineMemberCatchesUpOnMembershipChanges(t *testing.T) {
 			r.wake("bo")
 			link := r.nodes["flo"].Link()
 			link.Token = nil
-			if err := r.nodes["bo"].Join(r.t.Context(), link); err != nil {
+			if err := r.nodes["bo"].Joiner.Join(r.t.Context(), link); err != nil {
 				r.t.Error(err)
 			}
 		},
@@ -112,8 +112,8 @@ func TestOfflineMemberCatchesUpOnMembershipChanges(t *testing.T) {
 			r.removeKeeping("ana", "di")
 			r.wake("bo")
 			r.expectTeam("ana eve")
-			if bo := r.nodes["bo"]; !bo.RemovalStatus().IsLockedOut || !bo.IsAlone() {
-				r.t.Errorf("bo has %+v, and sees %s", bo.RemovalStatus(), bo.online())
+			if bo := r.nodes["bo"]; !bo.Membership().RemovalStatus().IsLockedOut || !bo.IsAlone() {
+				r.t.Errorf("bo has %+v, and sees %s", bo.Membership().RemovalStatus(), bo.online())
 			}
 		},
 		"sleepers learn of a removal from the removed node, and stay together": func(r roster) {
@@ -134,8 +134,8 @@ func TestOfflineMemberCatchesUpOnMembershipChanges(t *testing.T) {
 		},
 		"a sleeper learns of a leave and a retirement": func(r roster) {
 			r.sleep("bo cy")
-			_, _, _ = r.nodes["ana"].Retire(r.t.Context(), "cy")
-			_ = r.nodes["di"].Leave()
+			_, _, _ = r.nodes["ana"].Remover.Retire(r.t.Context(), "cy")
+			_ = r.nodes["di"].Joiner.Leave()
 			r.wake("bo")
 			if away := r.nodes["bo"].Away(); len(away) > 0 {
 				r.t.Errorf("bo waits for %v", away)
@@ -143,7 +143,7 @@ func TestOfflineMemberCatchesUpOnMembershipChanges(t *testing.T) {
 		},
 		"a return supersedes a leave": func(r roster) {
 			r.sleep("bo")
-			_ = r.nodes["di"].Leave()
+			_ = r.nodes["di"].Joiner.Leave()
 			r.nodes["di"].join(r.nodes["ana"])
 			time.Sleep(time.Second)
 			r.sleep("di")
@@ -155,14 +155,14 @@ func TestOfflineMemberCatchesUpOnMembershipChanges(t *testing.T) {
 		"a sleeper follows a removal after the founder has left": func(r roster) {
 			r.sleep("bo")
 			r.removeKeeping("ana", "cy")
-			_ = r.nodes["ana"].Leave()
+			_ = r.nodes["ana"].Joiner.Leave()
 			r.removeKeeping("eve", "di")
 			r.sleep("di eve") // so bo first hears of one removal from cy, who lacks its token
 			r.wake("bo")
 			r.wake("di eve")
 			r.expectTeam("bo eve")
-			if bo := r.nodes["bo"]; bo.Admin().Former != "" || len(bo.Away()) > 0 {
-				r.t.Errorf("bo has %+v, and waits for %v", bo.Admin(), bo.Away())
+			if bo := r.nodes["bo"]; bo.Membership().Administrator().Former != "" || len(bo.Away()) > 0 {
+				r.t.Errorf("bo has %+v, and waits for %v", bo.Membership().Administrator(), bo.Away())
 			}
 		},
 	} {
@@ -200,7 +200,7 @@ func TestConcurrentRemovals(t *testing.T) {
 		"that of a removed member does not count": func(r roster) {
 			r.removeApart("cy", "di")
 			r.expectTeam("ana bo di eve")
-			if got := r.nodes["eve"].RemovalStatus().Conflict; got.ByName != "cy" || got.IsSplit {
+			if got := r.nodes["eve"].Membership().RemovalStatus().Conflict; got.ByName != "cy" || got.IsSplit {
 				r.t.Errorf("eve reports %+v", got)
 			}
 		},
@@ -208,7 +208,7 @@ func TestConcurrentRemovals(t *testing.T) {
 			r.removeApart("cy", "ana")
 			r.expectTeam("bo cy di eve")
 			for _, name := range []string{"ana", "eve"} {
-				if !r.nodes[name].RemovalStatus().Conflict.IsSplit {
+				if !r.nodes[name].Membership().RemovalStatus().Conflict.IsSplit {
 					r.t.Errorf("%s reports no split", name)
 				}
 			}

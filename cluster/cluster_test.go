@@ -49,7 +49,7 @@ func testRefusedJoin(t *simulation.T) {
 		{identity.Link{URL: web}, "is not a node"},
 		{ben.Link(), "this is the address of the node itself"},
 	} {
-		if err := ben.Join(t.Context(), c.link); err == nil || !strings.Contains(err.Error(), c.want) {
+		if err := ben.Joiner.Join(t.Context(), c.link); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%v: got %v, want %q", c.link, err, c.want)
 		}
 	}
@@ -155,7 +155,7 @@ func testRemove(t *simulation.T) {
 	old := ana.Link()
 	dan.stop(dan.Kill) // will miss the new token
 
-	removed, unconfirmed, err := ana.Remove(t.Context(), "ben", cluster.Keep{})
+	removed, unconfirmed, err := ana.Remover.Remove(t.Context(), "ben", cluster.Keep{})
 	if err != nil || removed.ID != ben.Self().ID || !slices.Equal(unconfirmed, []string{"dan"}) {
 		t.Errorf("got %v, %v, %v", removed, unconfirmed, err)
 	}
@@ -163,7 +163,7 @@ func testRemove(t *simulation.T) {
 		t.Error("ana and cy have different tokens")
 	}
 	for _, link := range []identity.Link{old, {URL: cy.Self().URL}} {
-		if err := ben.Join(t.Context(), link); err == nil {
+		if err := ben.Joiner.Join(t.Context(), link); err == nil {
 			t.Errorf("ben came back with %v", link)
 		}
 	}

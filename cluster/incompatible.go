@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/membership"
 	"caucus/cluster/session"
 )
 
@@ -20,75 +21,71 @@ type incompatibility struct {
 	Age     time.Duration `json:"age"` // of the relay's last handshake with that member
 }
 
-func (m membership) Identified(peer identity.ID, incompatible *session.VersionError) {
-	c := m.c
-	c.mu.Lock()
-	k := c.known[peer]
-	if k == nil || k.lastSeen.IsZero() {
-		c.mu.Unlock()
-		return
+// noteHandshake records that a member has proved its key. incompatible is nil if it has this node's protocol.
+func (r *Roster) noteHandshake(id identity.ID, incompatible *session.VersionError) (hasChanged bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	p := r.peers[id]
+	if p == nil || !p.wasSeen() {
+		return false
 	}
-	k.lastHandshake = time.Now()
-	c.unlockAndNotifyIf(k.setIncompatible(incompatible))
+	p.lastHandshake = time.Now()
+	return p.setIncompatible(r.state.Members[id].Name, incompatible)
 }
 
-func (m membership) CannotRelay(from, to identity.ID) {
-	c := m.c
-	c.mu.Lock()
-	k := c.known[to]
-	if k == nil || k.Incompatible == nil || k.lastHandshake.IsZero() {
-		c.mu.Unlock()
-		return
+// incompatibilityOf returns what this node has found out itself about a member with another protocol.
+func (r *Roster) incompatibilityOf(id identity.ID) (_ incompatibility, ok bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	p := r.peers[id]
+	if p == nil || p.Incompatible == nil || p.lastHandshake.IsZero() {
+		return incompatibility{}, false
 	}
-	news := incompatibility{ID: to, Version: k.Incompatible.Theirs, Age: time.Since(k.lastHandshake)}
-	c.mu.Unlock()
-	message, _ := json.Marshal(news) // cannot fail for this type
-	c.sessions.Tell(from, topicIncompatible, message)
+	return incompatibility{ID: id, Version: p.Incompatible.Theirs, Age: time.Since(p.lastHandshake)}, true
 }
 
-// onIncompatible takes a relay's news, unless this node has met the member since.
-func (c *Cluster) onIncompatible(_ identity.ID, message []byte) {
+// onIncompatible handles a relay's topicIncompatible message.
+func (r *Roster) onIncompatible(_ identity.ID, message []byte) {
 	var news incompatibility
-	if json.Unmarshal(message, &news) != nil || c.sessions.IsConnected(news.ID) {
+	if json.Unmarshal(message, &news) != nil || r.sessions.IsConnected(news.ID) {
 		return
 	}
-	c.mu.Lock()
-	k := c.known[news.ID]
-	if k == nil || k.lastSeen.IsZero() || time.Since(k.lastHandshake) <= news.Age {
-		c.mu.Unlock()
-		return
+	if r.takeIncompatibility(news) {
+		r.Changed()
 	}
-	c.unlockAndNotifyIf(k.setIncompatible(&session.VersionError{Peer: k.ID, Theirs: printable(news.Version)}))
+}
+
+// takeIncompatibility takes a relay's news, unless this node has met the member since.
+func (r *Roster) takeIncompatibility(news incompatibility) (hasChanged bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	p := r.peers[news.ID]
+	if p == nil || !p.wasSeen() || time.Since(p.lastHandshake) <= news.Age {
+		return false
+	}
+	return p.setIncompatible(r.state.Members[news.ID].Name, &session.VersionError{Theirs: membership.Printable(news.Version)})
 }
 
 // setIncompatible stores the reason, or nil, under the name that this node knows. It reports whether that is news.
-func (k *peerState) setIncompatible(reason *session.VersionError) (hasChanged bool) {
-	before := k.Incompatible
+func (p *peer) setIncompatible(name string, reason *session.VersionError) (hasChanged bool) {
+	before := p.Incompatible
 	if reason == nil {
-		k.Incompatible = nil
+		p.Incompatible = nil
 		return before != nil
 	}
-	k.Incompatible = &session.VersionError{Peer: k.ID, Name: k.Name, Theirs: reason.Theirs}
-	return before == nil || *before != *k.Incompatible
-}
-
-func (c *Cluster) unlockAndNotifyIf(hasChanged bool) {
-	if hasChanged {
-		c.unlockAndNotify()
-		return
-	}
-	c.mu.Unlock()
+	p.Incompatible = &session.VersionError{Peer: p.ID, Name: name, Theirs: reason.Theirs}
+	return before == nil || *before != *p.Incompatible
 }
 
 // Incompatible returns the members that have another protocol.
-func (c *Cluster) Incompatible() []Member {
-	return c.others(func(m *Member, _ *peerState, _ bool) bool { return m.Incompatible != nil })
+func (r *Roster) Incompatible() []Member {
+	return r.others(func(m *Member, _ *peer, _ bool) bool { return m.Incompatible != nil })
 }
 
 // isIncompatibleMember reports whether a dial has failed because it led to a known member with another protocol.
-func (c *Cluster) isIncompatibleMember(err error) bool {
+func (r *Roster) isIncompatibleMember(err error) bool {
 	reason, ok := errors.AsType[session.VersionError](err)
-	return ok && c.IsKnownMember(reason.Peer)
+	return ok && r.IsKnownMember(reason.Peer)
 }
 
 func isVersionError(err error) bool {

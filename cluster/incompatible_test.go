@@ -8,6 +8,7 @@ import (
 
 	"caucus"
 	"caucus/cluster"
+	"caucus/cluster/socket"
 	"caucus/tests/simulation"
 )
 
@@ -23,7 +24,7 @@ func certificateOf(n *node, version string) tls.Certificate {
 
 // callWithAnotherProtocol makes the handshake of a node that agrees only on caucus-hello.
 func callWithAnotherProtocol(t *simulation.T, certificate tls.Certificate, to *node) {
-	conn, err := cluster.Dial(t.Context(), t.Local.Machine, to.Self().URL, false)
+	conn, err := socket.Dial(t.Context(), t.Local.Machine, to.Self().URL, false)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -99,7 +100,7 @@ func TestIncompatibleMemberReturnsUnlessItHasMissedAToken(t *testing.T) {
 			bo.stop(bo.Close)
 			synctest.Wait()
 			callWithAnotherProtocol(t, certificate, ana)
-			if _, _, err := ana.Remove(t.Context(), "cy", keep); err != nil {
+			if _, _, err := ana.Remover.Remove(t.Context(), "cy", keep); err != nil {
 				t.Fatal(err)
 			}
 			time.Sleep(time.Hour)
@@ -112,7 +113,7 @@ func TestIncompatibleMemberReturnsUnlessItHasMissedAToken(t *testing.T) {
 				ana.sees("bo")
 				return
 			}
-			waitFor(t, "bo knows that it needs a link", func() bool { return bo.RemovalStatus().IsLockedOut })
+			waitFor(t, "bo knows that it needs a link", func() bool { return bo.Membership().RemovalStatus().IsLockedOut })
 		})
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/machine"
 	"caucus/cluster/reach"
+	"caucus/cluster/socket"
 )
 
 // Links returns the join links of an invitation. If several online members have a tunnel, it lists up to
@@ -16,10 +17,11 @@ import (
 // there is one with HTTPS, since people in other networks cannot reach this node.
 func (c *Cluster) Links() (links []identity.Link) {
 	urls := c.tunnelURLs()
-	if len(urls) == 0 || len(urls) == 1 && !reach.IsTunnel(urls[0]) { // a public HTTP address may be one in a VPN
+	isOnlyPlain := len(urls) == 1 && !reach.IsTunnel(urls[0]) // a public HTTP address may be one in a VPN
+	if len(urls) == 0 || isOnlyPlain {
 		urls = []string{c.url()}
 	}
-	token, _ := c.config.Folder.Token()
+	token := c.Membership().Token
 	for _, url := range urls[:min(len(urls), identity.MaxLinks)] {
 		links = append(links, identity.Link{URL: url, Token: &token})
 	}
@@ -73,7 +75,7 @@ func ResponsiveFirst(ctx context.Context, m *machine.Machine, links []identity.L
 			break
 		}
 		probes.Go(func() {
-			if conn, err := dial(ctx, m, link.URL, !link.Discovered); err == nil {
+			if conn, err := socket.Dial(ctx, m, link.URL, !link.Discovered); err == nil {
 				conn.Close()
 				responded <- i
 				cancel()

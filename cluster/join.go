@@ -2,238 +2,213 @@ package cluster
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
-	"time"
+	"sync"
+	"sync/atomic"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/membership"
+	"caucus/cluster/replog"
 	"caucus/cluster/session"
 )
 
+// A Joiner takes this node into the team of its join links, and out of it again. The Dialer says when it tries.
+type Joiner struct {
+	config   Config
+	tasks    *tasks
+	sessions *session.Manager
+	roster   *Roster
+	keeper   *Keeper
+	syncer   *syncer
+	gossiper *gossiper
+	records  *replog.Log
+
+	wanted atomic.Pointer[wanted]
+	// released is closed once the node may contact its known members. If a link leads to another team, that is after the
+	// first attempt. With Config.AvoidsOldTeam it is after the join, so that the old team never sees the new settings.
+	released  chan struct{}
+	releasing sync.Once
+}
+
+// outdatedNote tells the user about a link for which IsOutdated is true.
+const outdatedNote = "the join link is from before a member was removed, so this node ignores it and stays in its team"
+
+// prepare decides which team a starting node wants. It ignores outdated links, but their DNS names still serve as seeds.
+func (j *Joiner) prepare() {
+	given := j.config.Links
+	f := Finder{Folder: j.config.Folder}
+	w := newWanted(j.tasks.ctx, slices.DeleteFunc(slices.Clone(given), f.isOutdated), j.config.Sources.TokenFile)
+	if len(w.links) < len(given) {
+		j.config.Log.Warn(outdatedNote)
+		if !w.IsPending {
+			w.links = seedLinks(j.roster.Membership(), given)
+		}
+	}
+	j.wanted.Store(w)
+
+	j.released = make(chan struct{})
+	mayLeaveByAddress := j.config.AvoidsOldTeam && j.hasOnlyAddresses()
+	mayLeave := slices.ContainsFunc(given, f.IsForeign) || mayLeaveByAddress
+	if !HasMembers(j.config.Folder) || !mayLeave {
+		j.release()
+	}
+}
+
+// finder returns the Finder for the wanted team.
+func (j *Joiner) finder() Finder {
+	f := Finder{Machine: j.config.Machine, Folder: j.config.Folder, Sources: j.config.Sources}
+	f.TokenFile = j.wanted.Load().tokenFile
+	return f
+}
+
+// State says whether the node has followed its join links.
+func (j *Joiner) State() JoinState {
+	w := j.wanted.Load()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.JoinState
+}
+
 // Join makes one attempt to join the team at link's address. It uses the user's web proxy only if the user typed the
 // link. A discovered one is not trusted that far, since a proxy bypasses the address check of reach.Dialer.
-func (c *Cluster) Join(ctx context.Context, link identity.Link) error {
-	_, err := c.joinAt(ctx, link)
+func (j *Joiner) Join(ctx context.Context, link identity.Link) error {
+	_, err := j.joinAt(ctx, link)
 	return err
 }
 
 // joinAt is Join, and returns the member that has let this node in.
-func (c *Cluster) joinAt(ctx context.Context, link identity.Link) (member identity.ID, err error) {
-	c.mu.Lock()
-	c.typed[link.URL] = !link.Discovered
-	c.mu.Unlock()
-	before := c.teamList()
-	err = c.finder().withTokens(link, func(with session.Credential) error {
-		id, number, err := c.sessions.Join(ctx, link.URL, with)
-		if c.isIncompatibleMember(err) { // it will be at this address once the versions fit
-			c.mu.Lock()
-			c.entry(id).addURL(link.URL)
-			c.mu.Unlock()
+func (j *Joiner) joinAt(ctx context.Context, link identity.Link) (member identity.ID, err error) {
+	j.roster.setTyped(link)
+	before := j.roster.Membership().List()
+	addURL := func(p *peer) { p.addURL(link.URL) }
+	err = j.finder().withTokens(link, func(with session.Credential) error {
+		id, number, err := j.sessions.Join(ctx, link.URL, with)
+		if j.roster.isIncompatibleMember(err) { // it will be at this address once the versions fit
+			j.roster.edit(id, addURL)
 		}
 		if err != nil {
 			return err
 		}
 		if !with.IsOwn {
-			if IsOutdated(c.config.Folder, identity.Link{Token: &with.Token}) { // this node has caught up meanwhile
-				c.sessions.Drop(id)
+			if IsOutdated(j.config.Folder, identity.Link{Token: &with.Token}) { // this node has caught up meanwhile
+				j.sessions.Drop(id)
 				return session.ErrNewer
 			}
-			if err := c.switchToken(ctx, id, with.Token, number, before); err != nil {
+			token := membership.TokenSet{Token: with.Token, Number: number}
+			if err := j.syncer.switchToken(ctx, id, token, before); err != nil {
 				return err
 			}
 		}
-		c.mu.Lock()
-		c.entry(id).addURL(link.URL)
-		c.mu.Unlock()
-		c.exchange(id)
-		c.saveOrWarn() // save now, so that a node killed right after joining finds its team again
+		j.roster.edit(id, addURL)
+		j.gossiper.exchange(id)
+		j.keeper.store.saveOrWarn() // save now, so that a node killed right after joining finds its team again
 		member = id
 		return nil
 	})
 	return member, err
 }
 
-// switchToken adopts the token with which this node has joined a peer, and learns from that peer who is in the team.
-// before lists the earlier teammates.
-func (c *Cluster) switchToken(
-	ctx context.Context, peer identity.ID, token identity.Token, number uint64, before teamList,
-) error {
-	c.switching <- struct{}{}
-	defer func() { <-c.switching }()
-	old, _ := c.config.Folder.Token()
-	err := c.adoptToken(peer, token, number)
-	theirs, _ := c.fetchTeamList(ctx, peer) // an empty one proves nothing, and removes nobody
-	isSame := before.isSameTeam(theirs, peer, number)
-	c.enterTeam(peer, theirs, before, isSame)
-	if isSame {
-		c.mu.Lock()
-		c.keepEntry(old)
-		c.mu.Unlock()
-	}
-	c.takeListedPin(peer, theirs) // the administrator decides which removals count
-	c.fetchHistory(ctx, peer)
-	c.applyRemovals(theirs)
-	c.announceHistory()
-	c.tellPin(peer) // its session may have begun before this node had the token
-	return err
+// Check is a dry run of joining. It returns nil if one of the links would let the node in. It ignores outdated ones.
+func (j *Joiner) Check(ctx context.Context, f Finder, links []identity.Link) []LinkError {
+	return f.check(ctx, j.sessions, ResponsiveFirst(ctx, f.Machine, links))
 }
 
-// awaitSwitch waits for a running switchToken. Until that ends, a token from a removal looks like a team's first.
-func (c *Cluster) awaitSwitch() {
-	c.switching <- struct{}{}
-	<-c.switching
-}
-
-// takeListedPin learns from a peer's list who the administrator is, or that she has left meanwhile.
-func (c *Cluster) takeListedPin(peer identity.ID, theirs teamList) {
-	c.mu.Lock()
-	hasLeft := c.admin.takeResignation(theirs.Resignation, theirs.Tags...)
-	admin := c.admin.ID
-	c.mu.Unlock()
-	if hasLeft && !slices.Contains(theirs.Members, admin) {
-		c.Forget(admin)
-	}
-	if theirs.Pin != nil {
-		c.takePin(peer, *theirs.Pin)
-	}
-}
-
-// adoptToken switches to a new token, and disconnects from all peers but the given one.
-func (c *Cluster) adoptToken(id identity.ID, token identity.Token, number uint64) error {
-	c.tokenMu.Lock()
-	defer c.tokenMu.Unlock()
-	err := c.config.Folder.SetToken(token, number)
-	c.mu.Lock()
-	c.history = c.history.of(token)
-	c.mu.Unlock()
-	for other := range c.sessions.Peers() {
-		if other != id {
-			c.sessions.Drop(other)
-		}
+// CheckAddress reports whether teammates can open a session at a URL of this node.
+func (j *Joiner) CheckAddress(ctx context.Context, url string) error {
+	err := j.finder().checkJoin(ctx, j.sessions, identity.Link{URL: url, Discovered: true})
+	if isAccepted(err) {
+		return nil
 	}
 	return err
 }
 
-// teamList lists a team's current and removed members. A node asks for it after joining with a new token.
-type teamList struct {
-	Members []identity.ID `json:"members"`
-	Removed []identity.ID `json:"removed"`
-	Tags    []TeamTag     `json:"tags"`
-
-	// Only a reply has these.
-	Signed      [][]byte `json:"signed,omitempty"` // the signed removals
-	Pin         *pin     `json:"pin,omitempty"`
-	Resignation []byte   `json:"resignation,omitempty"` // of the last administrator, whose token may have been replaced
-}
-
-func (c *Cluster) teamList() (r teamList) {
-	for _, m := range c.others(wasSeen) {
-		r.Members = append(r.Members, m.ID)
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	r.Removed, r.Tags = slices.Clone(c.removed), c.teamTags()
-	return r
-}
-
-func (c *Cluster) serveTeamList(context.Context, identity.ID, []byte) ([]byte, error) {
-	list := c.teamList()
-	list.Signed = c.signedRemovals()
-	c.mu.Lock()
-	list.Pin = c.teamPin()
-	if slices.Contains(list.Tags, c.admin.ResignedAt) {
-		list.Resignation = c.admin.Resignation
-	}
-	c.mu.Unlock()
-	return json.Marshal(list)
-}
-
-func (c *Cluster) fetchTeamList(ctx context.Context, peer identity.ID) (list teamList, err error) {
-	const maxBytes = 256 << 10
-	ctx, cancel := context.WithTimeout(ctx, session.HandshakeTimeout)
-	defer cancel()
-	answer, err := c.sessions.Ask(ctx, peer, topicTeam, nil)
-	if err != nil {
-		return list, err
-	}
-	if len(answer) > maxBytes {
-		return list, fmt.Errorf("a member list has %d bytes, and the limit is %d", len(answer), maxBytes)
-	}
-	return list, json.Unmarshal(answer, &list)
-}
-
-// isSameTeam reports whether l and theirs, the list that peer sent, describe the same team: whether they share a token tag.
-// number is how often peer's team has replaced its token, so a complete list has number+1 tags. A stored list may lack
-// the first ones. So if theirs has fewer, a member in common is enough.
-func (l teamList) isSameTeam(theirs teamList, peer identity.ID, number uint64) bool {
-	if slices.ContainsFunc(l.Tags, func(tag TeamTag) bool { return slices.Contains(theirs.Tags, tag) }) {
-		return true
-	}
-	lacksTags := uint64(len(theirs.Tags)) <= number
-	return lacksTags && slices.ContainsFunc(l.Members, func(id identity.ID) bool { return id == peer || slices.Contains(theirs.Members, id) })
-}
-
-// enterTeam updates the roster after this node has joined a peer with a new token. If that is another team, it forgets
-// all earlier teammates that are not connected with the new token.
-func (c *Cluster) enterTeam(peer identity.ID, theirs, before teamList, isSame bool) {
-	isConnected := func(other identity.ID) bool { return other == peer || c.sessions.IsConnected(other) }
-	leftBehind := slices.DeleteFunc(slices.Clone(before.Members), isConnected)
-	c.mu.Lock()
-	defer c.unlockAndSave()
-	if !isSame {
-		c.forgetRecords()
-		for _, old := range leftBehind {
-			delete(c.known, old)
-			// The old teammate may have connected just now. Drop that session, since only a new one adds it to c.known again.
-			c.running.Go(func() { c.sessions.Drop(old) })
-		}
-	}
-	for _, k := range c.known {
-		k.isApart = false // this node may have joined their side
-	}
-	c.tags = theirs.Tags
-	c.forgetRefusals()
-}
-
-// forgetRefusals makes all members due for dialling after a token change, since they may have refused the old token.
-func (s *roster) forgetRefusals() {
-	for _, k := range s.known {
-		k.Problem, k.nextDial, k.tokenChanged = nil, time.Time{}, true
-		k.hasRivalToken = false
+// ForgetLinks drops the join links and the token file, and waits for the attempts that use them. From then on, the
+// node cannot end up in another team.
+func (j *Joiner) ForgetLinks() {
+	old := j.wanted.Swap(newWanted(j.tasks.ctx, nil, nil))
+	old.stop()
+	if !j.config.AvoidsOldTeam {
+		j.release()
 	}
 }
 
 // Leave takes this node out of its team permanently. Both sides forget each other, and the node gets a new token.
 // It also stops a pending join.
-func (c *Cluster) Leave() error {
-	c.ForgetLinks()
-	defer c.release()
-	c.handOverRecords()
-	c.resign()
-	departure := c.signDeparture(c.self)
-	c.forgetAll() // do this before the rest, or a crash after the token change leaves the node waiting for a team that refuses it
-	token := identity.NewToken()
-	c.tokenMu.Lock()
-	c.config.Folder.SetToken(token, 0) // set it now, or a dial in progress could rejoin; adoptToken reports a failed save
-	c.tokenMu.Unlock()
-	c.sendDeparture(departure)
-	c.announceLeave(leavePermanently)
-	err := c.adoptToken("", token, 0)
-	c.forgetAll() // again, since a member may have connected meanwhile
-	return err
+func (j *Joiner) Leave() error {
+	j.ForgetLinks()
+	defer j.release()
+	handOver(j.records)
+	return j.keeper.leave()
 }
 
-func (c *Cluster) forgetAll() {
-	c.mu.Lock()
-	defer c.unlockAndSave()
-	clear(c.known)
-	c.admin.Entry = nil
-	c.forgetRecords()
+// HasLeft reports whether the node is certainly no longer in the team of a tag. A new token looks like another team's
+// until a teammate has listed the earlier ones.
+func (j *Joiner) HasLeft(tag membership.Tag) bool {
+	j.syncer.awaitSwitch()
+	return !j.State().IsPending && j.knowsTags() && !j.roster.Membership().IsTeam(tag)
 }
 
-func (s *roster) forgetRecords() {
-	s.removed = nil
-	s.removals = nil
-	s.history = history{}
+// knowsTags is false while the token of a token file may be from a removal; see syncer.learnTokenNumber.
+func (j *Joiner) knowsTags() bool {
+	team := j.roster.Membership()
+	if j.config.Sources.TokenFile == nil || team.Number > 0 {
+		return true
+	}
+	if j.finder().TokenFile == nil { // the node has left the file's team, and is in it again at its next start
+		return false
+	}
+	for peer := range j.sessions.Peers() {
+		if token, number, _ := j.sessions.Token(peer); token == team.Token && number == 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// IsInTeamOf reports whether link leads to the team that this node is already in, and a teammate is online.
+func (j *Joiner) IsInTeamOf(link identity.Link) bool {
+	return !j.finder().IsForeign(link) && !j.roster.IsAlone()
+}
+
+// hasOwnLink reports whether a link has this node's token, or none.
+func (j *Joiner) hasOwnLink(links []identity.Link) bool {
+	f := Finder{Folder: j.config.Folder}
+	return slices.ContainsFunc(links, func(link identity.Link) bool { return !f.IsForeign(link) })
+}
+
+// hasOnlyAddresses reports whether no link says which team it leads to. A token file does, and so does this node's own
+// address.
+func (j *Joiner) hasOnlyAddresses() bool {
+	self := fmt.Sprint("http://localhost:", j.config.Port)
+	namesTeam := func(link identity.Link) bool { return link.Token != nil || j.config.Machine.Same(link.URL, self) }
+	links := j.config.Links
+	return len(links) > 0 && j.config.Sources.TokenFile == nil && !slices.ContainsFunc(links, namesTeam)
+}
+
+// release lets a held node contact its members; see Joiner.released.
+func (j *Joiner) release() {
+	j.releasing.Do(func() { close(j.released) })
+	j.roster.Changed()
+}
+
+// AvoidsOldTeam reports whether the node's settings are meant for a team that it has not reached yet. Its token is still
+// that of the old team, and must then open nothing.
+func (j *Joiner) AvoidsOldTeam() bool {
+	if !j.config.AvoidsOldTeam {
+		return false
+	}
+	// A node without members is not held, but a class may have its link nonetheless.
+	mayLeave := !j.hasOwnLink(j.config.Links) || j.hasOnlyAddresses()
+	isLeaving := j.State().IsPending && mayLeave
+	return j.isHeld() || isLeaving
+}
+
+func (j *Joiner) isHeld() bool {
+	select {
+	case <-j.released:
+		return false
+	default:
+		return true
+	}
 }

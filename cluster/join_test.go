@@ -78,7 +78,7 @@ func testDepartedMembersTokenIsNotTakenAsNewer(t *simulation.T) {
 	ben.join(ana)
 	ana.sees("ben")
 	ana.stop(ana.Close)
-	if err := ben.Leave(); err != nil {
+	if err := ben.Joiner.Leave(); err != nil {
 		t.Fatal(err)
 	}
 	ana = start(t, root, "ana")
@@ -104,7 +104,7 @@ func testOnChange(t *simulation.T) {
 	hears("two have come", func() bool { return ana.online() == "ben cy" })
 	ben.SetLabelsDigest(cluster.LabelsDigest{Rows: 3})
 	hears("ben has labels", func() bool { return ana.member("ben").LabelsDigest.Rows == 3 })
-	cy.Leave()
+	cy.Joiner.Leave()
 	hears("cy has left", func() bool { return !ana.IsKnownMember(cy.Self().ID) })
 	ben.stop(ben.Kill)
 	hears("ben is offline", func() bool { return ana.online() == "" })
@@ -119,7 +119,7 @@ func TestRemoveAndLeaveArePersistedImmediately(t *testing.T) {
 		bo.sees("ana cy")
 		time.Sleep(time.Minute)
 		ana.remove("cy")
-		if err := bo.Leave(); err != nil {
+		if err := bo.Joiner.Leave(); err != nil {
 			t.Fatal(err)
 		}
 		if cluster.HasMembers(ana.folder) || cluster.HasMembers(bo.folder) {

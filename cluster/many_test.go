@@ -25,7 +25,7 @@ func TestMany(t *testing.T) {
 		var joining sync.WaitGroup
 		for _, n := range nodes[from:to] {
 			joining.Go(func() {
-				if err := n.Join(t.Context(), nodes[0].Link()); err != nil {
+				if err := n.Joiner.Join(t.Context(), nodes[0].Link()); err != nil {
 					t.Error(err)
 				}
 			})

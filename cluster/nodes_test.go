@@ -172,7 +172,7 @@ func (n *node) sees(names string) {
 
 func (n *node) join(other *node) {
 	n.t.Helper()
-	if err := n.Join(n.t.Context(), other.Link()); err != nil {
+	if err := n.Joiner.Join(n.t.Context(), other.Link()); err != nil {
 		n.t.Fatal(err)
 	}
 }
@@ -186,7 +186,7 @@ func (n *node) invite(others ...*node) {
 
 func (n *node) remove(name string) {
 	n.t.Helper()
-	if _, _, err := n.Remove(n.t.Context(), name, cluster.Keep{}); err != nil {
+	if _, _, err := n.Remover.Remove(n.t.Context(), name, cluster.Keep{}); err != nil {
 		n.t.Fatal(err)
 	}
 }

@@ -1,20 +1,38 @@
 package cluster
 
 import (
-	"context"
+	"sync"
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/nearby"
+	"caucus/cluster/session"
 )
 
-// One loop decides whom to dial, and when. It compares the team that this node wants with the sessions that it has:
+// A Dialer decides whom to dial, and when. One loop compares the team that this node wants with the sessions that it
+// has:
 //
-//	join links (join_state.go)  ─┐
+//	join links (join_links.go)  ─┐
 //	saved members (dial.go)      │
 //	DNS names (seeds.go)         ├─> reconcile: dial what is missing, once its backoff has passed
 //	local network (nearby.go)   ─┘
 //
 // An attempt runs once, and never retries or sleeps.
+type Dialer struct {
+	config    Config
+	tasks     *tasks
+	sessions  *session.Manager
+	roster    *Roster
+	joiner    *Joiner
+	gossiper  *gossiper
+	multicast *nearby.Network
+	started   time.Time
+
+	mu                    sync.Mutex
+	woken                 time.Time // when all missing members were last scheduled for dialling; see wake
+	isWakeDue             bool      // RedialSoon has scheduled the next call of wake
+	firstNudge, lastNudge time.Time // see RedialOnRequest
+}
 
 // maxBackoff bounds the pause between two dials of an address. So a team merges that soon after any partition, and an
 // address that fails for a day gets fewer than 400 requests.
@@ -23,119 +41,115 @@ const maxBackoff = 5 * time.Minute
 // backoff returns the pause between two dials of an address that has been missing for a while. Each dial may count
 // against a tunnel's quota. For a minute, the pause is 4 s if the dial is urgent, and else 10 s. Then it grows by a
 // tenth of the further time.
-func (c *Cluster) backoff(missing time.Duration, isUrgent bool) time.Duration {
-	pause := 4 * c.config.Pace
+func (c *Config) backoff(missing time.Duration, isUrgent bool) time.Duration {
+	pause := 4 * c.Pace
 	if isUrgent {
-		pause = c.config.Pace * 8 / 5
+		pause = c.Pace * 8 / 5
 	}
 	growth := max(0, missing-c.minute()) / 10
-	if c.config.Metered { // a whole class shares the quota
+	if c.Metered { // a whole class shares the quota
 		growth *= 2
 	}
 	return min(pause+growth, maxBackoff)
 }
 
 // minute is a minute at the usual pace.
-func (c *Cluster) minute() time.Duration { return 24 * c.config.Pace }
+func (c *Config) minute() time.Duration { return 24 * c.Pace }
 
 // RedialSoon makes all dials due within 5 s. Call it when the user does something. Calls that follow each other closely
 // share one round of dials.
-func (c *Cluster) RedialSoon() {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if !c.isWakeDue {
-		c.isWakeDue = true
-		time.AfterFunc(2*c.config.Pace-min(time.Since(c.woken), 2*c.config.Pace), c.wake)
+func (d *Dialer) RedialSoon() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if !d.isWakeDue {
+		d.isWakeDue = true
+		time.AfterFunc(2*d.config.Pace-min(time.Since(d.woken), 2*d.config.Pace), d.wake)
 	}
 }
 
 // RedialOnRequest is RedialSoon for a request, which a program may repeat all day. It counts only during the first
 // minute of a series of requests, which a pause of a minute ends.
-func (c *Cluster) RedialOnRequest() {
-	c.mu.Lock()
-	if time.Since(c.lastNudge) > c.minute() {
-		c.firstNudge = time.Now()
+func (d *Dialer) RedialOnRequest() {
+	d.mu.Lock()
+	if time.Since(d.lastNudge) > d.config.minute() {
+		d.firstNudge = time.Now()
 	}
-	c.lastNudge = time.Now()
-	isDue := time.Since(c.firstNudge) <= c.minute()
-	c.mu.Unlock()
+	d.lastNudge = time.Now()
+	isDue := time.Since(d.firstNudge) <= d.config.minute()
+	d.mu.Unlock()
 	if isDue {
-		c.RedialSoon()
+		d.RedialSoon()
 	}
 }
 
 // wake makes all dials due. It runs at the start, after a network change, and from RedialSoon.
-func (c *Cluster) wake() {
-	connected := c.sessions.Peers()
-	c.mu.Lock()
-	defer c.unlockAndNotify()
-	c.woken = time.Now()
-	c.isWakeDue = false
-	for id, k := range c.known {
-		if _, isConnected := connected[id]; !isConnected {
-			k.nextDial = time.Time{}
-		}
-	}
-	c.wanted.nextJoin = time.Time{}
-	for _, s := range c.wanted.seeds {
-		s.nextDial = time.Time{}
-	}
+func (d *Dialer) wake() {
+	d.mu.Lock()
+	d.woken = time.Now()
+	d.isWakeDue = false
+	d.mu.Unlock()
+	d.joiner.wanted.Load().wake()
+	d.roster.redialMissing()
 }
 
-// A pass is one run of the loop. It holds Cluster.mu.
+func (d *Dialer) lastWoken() time.Time {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.woken
+}
+
+// A pass is one run of the loop.
 type pass struct {
-	*Cluster
-	now       time.Time
-	connected map[identity.ID]identity.ID // the relay of each session, or ""
-	next      time.Duration               // until something is due
+	config     *Config
+	now        time.Time
+	sinceStart time.Duration
+	sinceWake  time.Duration
+	connected  map[identity.ID]identity.ID // the relay of each session, or ""
+	next       time.Duration               // until something is due
+}
+
+func (p *pass) isConnected(id identity.ID) bool {
+	_, ok := p.connected[id]
+	return ok
+}
+
+// runAgainBy makes the loop run again by a time, or soon.
+func (p *pass) runAgainBy(at time.Time) { p.next = min(p.next, max(at.Sub(p.now), p.config.Pace/5)) }
+
+// isDue reports whether a time has come. Either way, the loop runs again by then, or soon.
+func (p *pass) isDue(at time.Time) bool {
+	p.runAgainBy(at)
+	return !p.now.Before(at)
 }
 
 // reconcile starts the attempts that are due, and returns the delay until the next one.
-func (c *Cluster) reconcile() time.Duration {
-	p := &pass{Cluster: c, connected: c.sessions.Peers(), next: idleInterval}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	p.now = time.Now()
-	p.dialLinks()
-	if !c.isHeld() {
-		p.dialMembers()
-		p.dialSeeds()
-		p.searchNearby()
+func (d *Dialer) reconcile() time.Duration {
+	p := &pass{
+		config:     &d.config,
+		now:        time.Now(),
+		sinceStart: time.Since(d.started),
+		sinceWake:  time.Since(d.lastWoken()),
+		connected:  d.sessions.Peers(),
+		next:       idleInterval,
+	}
+	w := d.joiner.wanted.Load()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	d.dialLinks(p, w)
+	if !d.joiner.isHeld() {
+		d.dialMembers(p)
+		d.dialSeeds(p, w)
+		d.searchNearby(p, w)
 	}
 	return p.next
 }
 
-// isDue reports whether a time has come. Either way, the loop runs again by then, or soon.
-func (p *pass) isDue(at time.Time) bool {
-	p.next = min(p.next, max(at.Sub(p.now), p.config.Pace/5))
-	return !p.now.Before(at)
-}
-
-// start runs an attempt in the background, unless the last one of its job still runs. It reports whether it did.
-func (p *pass) start(isRunning *bool, attempt func(context.Context, *wanted)) bool {
-	if *isRunning {
-		return false
-	}
-	*isRunning = true
-	w := p.wanted
-	w.attempts.Add(1)
-	p.running.Go(func() {
-		defer w.attempts.Done()
-		attempt(w.ctx, w)
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		*isRunning = false
-	})
-	return true
-}
-
 // dialLinks tries the join links until one has worked.
-func (p *pass) dialLinks() {
-	w := p.wanted
+func (d *Dialer) dialLinks(p *pass, w *wanted) {
 	if !w.IsPending {
 		return
 	}
-	isFound := p.hasTeammate(p.connected) && p.hasOwnLink(w.links)
+	isFound := d.roster.hasTeammate(p.connected) && d.joiner.hasOwnLink(w.links)
 	if isFound {
 		w.nextJoin = time.Time{}
 		select {
@@ -143,94 +157,60 @@ func (p *pass) dialLinks() {
 		default:
 		}
 	}
-	if p.isDue(w.nextJoin) && p.start(&w.isJoining, p.join) {
-		w.nextJoin = p.now.Add(p.backoff(p.now.Sub(p.started), true))
-	}
-}
-
-// dialMembers dials the known members that have no direct session, and swaps member lists where that is needed.
-func (p *pass) dialMembers() {
-	hasExchanged := false
-	for id, k := range p.known {
-		relay, here := p.connected[id]
-		if here && k.met { // k.met is false if the peer has just left the team, and its session is still open
-			k.lastSeen = p.now
-			k.tokenChanged = false
-		}
-		p.trackRelay(k)
-		_, alive := p.alive[id]
-		isUrgent := len(p.connected) == 0 || alive && !here // this node's tunnel may be down, so that nobody can dial in
-		pause := p.backoff(min(p.now.Sub(k.lastSeen), p.now.Sub(p.started)), isUrgent)
-		call := p.connect
-		// Swap member lists if memberlist has not heard of this connected peer, or if fewer than two lists have arrived.
-		// One list is not enough, since it misses the nodes that were joining at that moment.
-		exchanges := here && (!alive || p.listsReceived < 2)
-		switch {
-		case exchanges && !alive && k.isListed():
-			call = p.recheck
-		case exchanges:
-			call = p.exchange
-		case here && relay == "":
-			continue
-		case here: // connected through a relay; a direct connection may work by now
-			call = p.dialDirectly
-			pause = maxBackoff
-		}
-		if !p.now.Before(k.nextDial) && !(exchanges && hasExchanged) { // one peer's list has everybody
-			k.nextDial = p.now.Add(pause)
-			hasExchanged = hasExchanged || exchanges
-			p.running.Go(func() { call(id) })
-		}
-		p.isDue(k.nextDial)
+	if p.isDue(w.nextJoin) && w.start(d.tasks, &w.joining, d.joiner.followLinks) {
+		w.nextJoin = p.now.Add(d.config.backoff(p.sinceStart, true))
 	}
 }
 
 // dialSeeds keeps looking up the names in the links, and dials the addresses that belong to no known member. So groups
 // that have formed apart merge. It dials one at a time, since one member's list has all the others.
-func (p *pass) dialSeeds() {
-	w := p.wanted
-	if w.IsPending || len(w.links) == 0 && w.tokenFile == nil {
+func (d *Dialer) dialSeeds(p *pass, w *wanted) {
+	hasSources := len(w.links) > 0 || w.tokenFile != nil
+	if w.IsPending || !hasSources {
 		return
 	}
 	isAlone := len(p.connected) == 0
-	pause := p.minute()
-	if isAlone || p.now.Sub(p.woken) < p.minute() {
-		pause = 2 * p.config.Pace
+	pause := d.config.minute()
+	if isAlone || p.sinceWake < d.config.minute() {
+		pause = 2 * d.config.Pace
 	}
-	if p.isDue(w.lookedUp.Add(pause)) && p.start(&w.isLookingUp, p.lookUpSeeds) {
-		w.lookedUp = p.now
+	if p.isDue(w.lookingUp.last.Add(pause)) {
+		w.start(d.tasks, &w.lookingUp, d.lookUpSeeds)
 	}
 	var first *seed
-	for _, s := range p.missingSeeds() {
-		if p.isDue(s.nextDial) && (first == nil || s.nextDial.Before(first.nextDial)) {
+	for _, s := range w.missingSeeds(p, d.roster) {
+		isEarlier := first == nil || s.nextDial.Before(first.nextDial)
+		if p.isDue(s.nextDial) && isEarlier {
 			first = s
 		}
 	}
-	if first != nil && p.start(&w.isDialling, func(ctx context.Context, _ *wanted) { p.dialSeed(ctx, first) }) {
-		first.nextDial = p.now.Add(p.backoff(p.now.Sub(first.missingSince), isAlone))
+	if first != nil && w.start(d.tasks, &w.dialling, func(w *wanted) { d.dialSeed(w, first) }) {
+		first.nextDial = p.now.Add(d.config.backoff(p.now.Sub(first.missingSince), isAlone))
 	}
 }
 
 // searchNearby searches the local network while a member is missing, or nobody is there. That costs no quota. It
 // searches continuously for a minute after wake, and then once a minute.
-func (p *pass) searchNearby() {
-	sources := p.config.Sources
-	canSearch := (sources.LocalURLs != nil || sources.Multicast) && !p.isNewcomer()
-	if !canSearch || len(p.connected) > 0 && !p.isAnybodyAway() {
+func (d *Dialer) searchNearby(p *pass, w *wanted) {
+	hasSources := d.config.Sources.LocalURLs != nil || d.config.Sources.Multicast
+	if !hasSources || d.isNewcomer(w.JoinState) {
 		return
 	}
-	pause := p.minute()
-	if p.now.Sub(p.woken) <= p.minute() {
-		pause = p.config.Pace * 3 / 5
+	if len(p.connected) > 0 && !d.isAnybodyAway(p) {
+		return
 	}
-	if w := p.wanted; p.isDue(w.searched.Add(pause)) && p.start(&w.isSearching, p.dialNearby) {
-		w.searched = p.now
+	pause := d.config.minute()
+	if p.sinceWake <= d.config.minute() {
+		pause = d.config.Pace * 3 / 5
+	}
+	if p.isDue(w.searching.last.Add(pause)) {
+		w.start(d.tasks, &w.searching, d.dialNearby)
 	}
 }
 
-func (p *pass) isAnybodyAway() bool {
-	for id, k := range p.known {
-		if _, here := p.connected[id]; !here && !k.lastSeen.IsZero() {
+func (d *Dialer) isAnybodyAway(p *pass) bool {
+	for id := range d.roster.Membership().Members {
+		if !p.isConnected(id) {
 			return true
 		}
 	}

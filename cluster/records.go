@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"os"
 	"slices"
 	"time"
 
@@ -27,38 +26,30 @@ type RecordsConfig struct {
 // Records returns the log that is replicated among the members.
 func (c *Cluster) Records() *replog.Log { return c.records }
 
-// Audience returns the other members that this node knows, online or not. Removed members are not among them.
-func (c *Cluster) Audience() (members []identity.ID) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for id, k := range c.known {
-		if !k.lastSeen.IsZero() && !c.isBarred(id) {
-			members = append(members, id)
-		}
-	}
-	return members
-}
-
-func (c *Cluster) openRecords() {
-	c.records = replog.New(replog.Config{
-		Key: c.config.Folder.Key(), Network: recordsNetwork{c.sessions, c}, Log: c.config.Log,
-		NoRelay: c.config.Records.NoRelay, Validate: c.config.Records.Validate,
+func (c *Cluster) openRecords() *replog.Log {
+	records := replog.New(replog.Config{
+		Key:      c.config.Folder.Key(),
+		Network:  recordsNetwork{c.sessions, c},
+		Log:      c.config.Log,
+		NoRelay:  c.config.Records.NoRelay,
+		Validate: c.config.Records.Validate,
 	})
-	saved, _ := os.ReadFile(c.config.Folder.Path(recordsFile)) // without the file, peers supply the records
-	c.records.Restore(saved)
+	saved, _ := c.config.Folder.ReadFile(recordsFile) // without the file, peers supply the records
+	records.Restore(saved)
+	return records
 }
 
-// handOverRecords makes sure that a peer has the newest records, before this node goes.
-func (c *Cluster) handOverRecords() {
+// handOver makes sure that a peer has the newest records, before this node goes.
+func handOver(records *replog.Log) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	c.records.Sweep(ctx)
+	records.Sweep(ctx)
 }
 
 // saveRecords writes the log if it has changed. It runs only at shutdown: what a killed node loses, its peers still have.
 func (c *Cluster) saveRecords() {
 	snapshot := c.records.Snapshot()
-	if saved, _ := os.ReadFile(c.config.Folder.Path(recordsFile)); bytes.Equal(saved, snapshot) {
+	if saved, _ := c.config.Folder.ReadFile(recordsFile); bytes.Equal(saved, snapshot) {
 		return
 	}
 	if err := c.config.Folder.Write(recordsFile, snapshot); err != nil {
@@ -87,15 +78,13 @@ func (n recordsNetwork) Ask(ctx context.Context, peer identity.ID, topic string,
 func (n recordsNetwork) Knows(id identity.ID) bool { return n.cluster.IsKnownMember(id) }
 
 func (n recordsNetwork) IsMetered(id identity.ID) bool {
-	c := n.cluster
-	if id == c.self {
-		return c.config.Metered
+	if id == n.cluster.id {
+		return n.cluster.config.Metered
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.known[id] != nil && c.known[id].Metered
+	return n.cluster.isMetered(id)
 }
 
 func (n recordsNetwork) Filter(to identity.ID, isReply bool, batch []byte, count int) ([]byte, error) {
-	return n.cluster.gate(Message{To: to, Topic: "records", IsReply: isReply, Body: batch, What: n.cluster.config.Records.What, Count: count})
+	what := n.cluster.config.Records.What
+	return n.cluster.gate(Message{To: to, Topic: "records", IsReply: isReply, Body: batch, What: what, Count: count})
 }

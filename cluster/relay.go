@@ -3,18 +3,20 @@ package cluster
 import (
 	"slices"
 
-	"caucus/cluster/identity"
 	"caucus/cluster/reach"
 )
 
 // hasTunnel reports whether a member has an address outside its local network: that of a tunnel, or a reverse proxy.
-func (m Member) hasTunnel() bool { return m.URL != "" && m.isPublic || reach.IsTunnel(m.URL) }
+func (m Member) hasTunnel() bool {
+	isPublic := m.URL != "" && m.isPublic
+	return isPublic || reach.IsTunnel(m.URL)
+}
 
 // SoleRelay returns the member without which some online members would lose each other: it relays between them, and
 // has the only tunnel that this node can use. That may be this node.
 func (c *Cluster) SoleRelay() (relay Member, ok bool) {
 	connected := c.sessions.Peers()
-	hasUsableTunnel := func(m *Member, _ *peerState, here bool) bool {
+	hasUsableTunnel := func(m *Member, _ *peer, here bool) bool {
 		return here && !m.Left && connected[m.ID] == "" && m.hasTunnel()
 	}
 	tunnels := c.others(hasUsableTunnel)
@@ -25,17 +27,20 @@ func (c *Cluster) SoleRelay() (relay Member, ok bool) {
 		return Member{}, false
 	}
 	relay = tunnels[0]
-	isBehindRelay := func(m *Member, _ *peerState, _ bool) bool { return !m.Left && connected[m.ID] == relay.ID }
+	isBehindRelay := func(m *Member, _ *peer, _ bool) bool { return !m.Left && connected[m.ID] == relay.ID }
 	return relay, len(c.others(isBehindRelay)) > 0
 }
 
 // LostRelay returns an offline member through whose tunnel this node has last reached others, and the names of those
 // who are still out of reach. They may well be running. It returns no names if there is no such member.
-func (c *Cluster) LostRelay() (relay Member, cutOff []string) {
-	offline := c.others(func(m *Member, _ *peerState, _ bool) bool { return !m.Online })
+func (r *Roster) LostRelay() (relay Member, cutOff []string) {
+	offline := r.others(func(m *Member, _ *peer, _ bool) bool { return !m.Online })
 	for _, m := range offline {
 		i := slices.IndexFunc(offline, func(other Member) bool { return other.ID == m.lastRelay })
-		if m.Left || i < 0 || cutOff != nil && offline[i].ID != relay.ID {
+		if m.Left || i < 0 {
+			continue
+		}
+		if cutOff != nil && offline[i].ID != relay.ID {
 			continue
 		}
 		relay = offline[i]
@@ -44,22 +49,17 @@ func (c *Cluster) LostRelay() (relay Member, cutOff []string) {
 	return relay, cutOff
 }
 
-// trackRelay keeps Member.lastRelay up to date.
-func (p *pass) trackRelay(k *peerState) {
-	if relay, here := p.connected[k.ID]; here {
-		k.lastRelay = p.ifTunnel(relay)
+// trackRelay keeps Member.lastRelay up to date. The caller must hold r.mu.
+func (r *Roster) trackRelay(p *peer, pass *pass) {
+	if relay, isConnected := pass.connected[p.ID]; isConnected {
+		p.lastRelay = ""
+		if via := r.peers[relay]; via != nil && via.hasTunnel() {
+			p.lastRelay = relay
+		}
 		return
 	}
 	// If the relay outlasts the member, it is not why the member is missing.
-	if _, isRelayHere := p.connected[k.lastRelay]; isRelayHere && p.now.Sub(k.lastSeen) > p.minute() {
-		k.lastRelay = ""
+	if pass.isConnected(p.lastRelay) && pass.now.Sub(p.lastSeen) > pass.config.minute() {
+		p.lastRelay = ""
 	}
-}
-
-// ifTunnel returns id if that member has a tunnel, and otherwise "".
-func (s *roster) ifTunnel(id identity.ID) identity.ID {
-	if k := s.known[id]; k != nil && k.hasTunnel() {
-		return id
-	}
-	return ""
 }

@@ -13,6 +13,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/membership"
 	"caucus/cluster/state"
 	"caucus/internal/migrate"
 	"caucus/tests/simulation"
@@ -30,14 +31,14 @@ func (r roster) id(name string) identity.ID { return r.nodes[name].Self().ID }
 
 func (r roster) expectKeepable(at, want string) {
 	r.t.Helper()
-	if got := namesOf(r.nodes[at].Keepable()); got != want {
+	if got := namesOf(r.nodes[at].Remover.Keepable()); got != want {
 		r.t.Errorf("%s can keep %q, want %q", at, got, want)
 	}
 }
 
 func (r roster) expectMetByOthers(at, removed, want string) {
 	r.t.Helper()
-	if got := namesOf(r.nodes[at].MetByOthers(r.t.Context(), removed)); got != want {
+	if got := namesOf(r.nodes[at].Remover.MetByOthers(r.t.Context(), removed)); got != want {
 		r.t.Errorf("%s is told of %.200q, want %q", at, got, want)
 	}
 }
@@ -63,17 +64,17 @@ func TestWhomARemovalKeeps(t *testing.T) {
 	for name, test := range map[string]func(roster){
 		"an unsigned offer counts until the first removal": func(r roster) {
 			ana := r.nodes["ana"]
-			ana.Introduce(identity.Generate().ID(), "early", ana.TeamTag())
+			ana.Keeper.Introduce(membership.Introduced{ID: identity.Generate().ID(), Name: "early", Since: ana.Membership().Tag()})
 			r.expectKeepable("ana", "early")
 			ana.remove("cy")
-			ana.Introduce(identity.Generate().ID(), "late", ana.TeamTag())
+			ana.Keeper.Introduce(membership.Introduced{ID: identity.Generate().ID(), Name: "late", Since: ana.Membership().Tag()})
 			r.expectKeepable("ana", "")
 			r.expectMetByOthers("bo", "di", "")
 		},
 		"an unsigned offer does not cancel a teammate's meeting": func(r roster) {
 			r.removeKeeping("ana", "cy")
 			r.addUnseen("flo")
-			r.nodes["ana"].Introduce(r.id("flo"), "flo", r.nodes["ana"].TeamTag())
+			r.nodes["ana"].Keeper.Introduce(membership.Introduced{ID: r.id("flo"), Name: "flo", Since: r.nodes["ana"].Membership().Tag()})
 			r.expectMetByOthers("ana", "di", "flo")
 		},
 		"a member that has left is not kept": func(r roster) {
@@ -81,7 +82,7 @@ func TestWhomARemovalKeeps(t *testing.T) {
 			r.sleep("ana bo")
 			r.wake("flo")
 			r.nodes["flo"].join(r.nodes["cy"])
-			_ = r.nodes["flo"].Leave()
+			_ = r.nodes["flo"].Joiner.Leave()
 			r.wake("ana")
 			r.nodes["bo"] = startAt(r.t, r.nodes["bo"].address(), r.root, "bo")
 			r.nodes["bo"].claimToHaveMet(map[identity.ID]string{r.id("flo"): "flo"})
@@ -109,7 +110,7 @@ func TestWhomARemovalKeeps(t *testing.T) {
 			r.addUnseen("flo")
 			r.nodes["eve"].claimToHaveMet(madeUpMembers(1))
 			keep := cluster.Keep{Offline: true, Shown: []identity.ID{r.id("flo")}}
-			if _, _, err := r.nodes["ana"].Remove(r.t.Context(), "di", keep); err != nil {
+			if _, _, err := r.nodes["ana"].Remover.Remove(r.t.Context(), "di", keep); err != nil {
 				r.t.Fatal(err)
 			}
 			r.expectKeepable("ana", "flo")
@@ -169,12 +170,12 @@ func TestARemovedMemberCannotSeparateTheOthers(t *testing.T) {
 			if forger == "new" {
 				r.nodes["new"] = start(t, r.root, "new")
 				r.nodes["new"].join(r.nodes["cy"])
-				r.nodes["new"].Introduce(r.id("bo"), "bo", r.nodes["new"].TeamTag())
+				r.nodes["new"].Keeper.Introduce(membership.Introduced{ID: r.id("bo"), Name: "bo", Since: r.nodes["new"].Membership().Tag()})
 			}
 			r.nodes[forger].remove("bo")
 			r.wake("ana bo di")
 			r.expectTeam("ana bo di")
-			if status := r.nodes["di"].RemovalStatus(); len(status.Disputes) > 0 || !status.Conflict.IsSplit {
+			if status := r.nodes["di"].Membership().RemovalStatus(); len(status.Disputes) > 0 || !status.Conflict.IsSplit {
 				t.Errorf("di has %+v", status)
 			}
 		})
@@ -188,7 +189,7 @@ func TestALockedOutMemberIsNoRival(t *testing.T) {
 		r.nodes["ana"].remove("cy")
 		r.wake("bo") // its certificate now has the number of the team's token
 		time.Sleep(6 * time.Minute)
-		if rivals := r.nodes["ana"].Rivals(); rivals != nil {
+		if rivals := r.nodes["ana"].Membership().Rivals(); rivals != nil {
 			t.Errorf("ana reports a split from %q", rivals)
 		}
 	})

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/cluster/membership"
 	"caucus/cluster/session"
 )
 
@@ -84,16 +85,12 @@ func (f Finder) withAddresses(ctx context.Context, link identity.Link, join join
 	return result
 }
 
-func (c *Cluster) joinAnyAddress(ctx context.Context, link identity.Link) error {
-	return c.finder().withAddresses(ctx, link, c.Join)
-}
-
-// seedLinks returns those links of a node that has joined which may lead to further members of its team. The caller
-// must hold c.mu.
-func (c *Cluster) seedLinks(links []identity.Link) (kept []identity.Link) {
+// seedLinks returns those links of a node that has joined which may lead to further members of its team.
+func seedLinks(team membership.State, links []identity.Link) (kept []identity.Link) {
 	for _, link := range links {
-		isOfTeam := link.Token == nil || c.hasHad(*link.Token)
-		if isOfTeam && (len(links) > 1 || serviceName(link) != "") {
+		isOfTeam := link.Token == nil || team.IsTeam(membership.TagOf(*link.Token))
+		mayLeadFurther := len(links) > 1 || serviceName(link) != ""
+		if isOfTeam && mayLeadFurther {
 			kept = append(kept, identity.Link{URL: link.URL})
 		}
 	}
@@ -115,54 +112,56 @@ func (f Finder) seedsOf(ctx context.Context, link identity.Link) (seeds []*seed)
 	return seeds
 }
 
+// RenewTokenFile is the advice for a node whose token file is outdated.
+const RenewTokenFile = `Removing a member changes the team's token. ` +
+	`"caucus invite" prints it there, after #join=: write it into the --token-file.`
+
 // lookUpSeeds reads the token file, and finds the current addresses behind the links.
-func (c *Cluster) lookUpSeeds(ctx context.Context, w *wanted) {
-	f := c.finder()
-	c.mu.Lock()
-	links := w.links
-	c.mu.Unlock()
+func (d *Dialer) lookUpSeeds(w *wanted) {
+	f := d.joiner.finder()
 	var found []*seed
-	for _, link := range links {
-		found = append(found, f.seedsOf(ctx, link)...)
+	for _, link := range w.currentLinks() {
+		found = append(found, f.seedsOf(w.ctx, link)...)
 	}
 	hasNewer := f.newerToken() != nil
-	for _, m := range c.Away() {
+	for _, m := range d.roster.Away() {
 		if hasNewer && errors.Is(m.Problem, session.ErrToken) { // it may take the newer token
-			for _, url := range c.addresses(m.ID) {
+			for _, url := range d.roster.addresses(m.ID) {
 				found = append(found, &seed{link: identity.Link{URL: url, Discovered: true}, address: url})
 			}
 		}
 	}
-	own := c.config.Local()
+	own := d.config.Local()
 	found = slices.DeleteFunc(found, func(s *seed) bool { return s.address == own })
-	c.noteTokenFile(w, hasNewer)
-	if c.setSeeds(w, found) {
-		c.Changed()
+	if w.noteTokenFile(hasNewer, d.config.minute()) {
+		d.config.Log.Warn("the token of --token-file is not this team's, so this node keeps its own. " + RenewTokenFile)
+	}
+	if w.setSeeds(found) {
+		d.roster.Changed()
 	}
 }
 
-// noteTokenFile records whether the token file has an unknown token. It warns once if no member confirms that token.
-func (c *Cluster) noteTokenFile(w *wanted, hasNewer bool) {
-	c.mu.Lock()
+// noteTokenFile records whether the token file has an unknown token. It reports, once, that no member has confirmed
+// that token in time.
+func (w *wanted) noteTokenFile(hasNewer bool, timeout time.Duration) (isOverdue bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
 	if hasNewer != w.hasNewer {
 		w.hasNewer = hasNewer
 		w.tokenFileChanged = time.Now()
 		w.seeds = nil // another token is worth dialling at once
 	}
-	isOverdue := hasNewer && !w.tokenFileChanged.IsZero() && time.Since(w.tokenFileChanged) >= c.minute()
+	isOverdue = hasNewer && !w.tokenFileChanged.IsZero() && time.Since(w.tokenFileChanged) >= timeout
 	if isOverdue {
 		w.tokenFileChanged = time.Time{}
 	}
-	c.mu.Unlock()
-	if isOverdue {
-		c.config.Log.Warn("the token of --token-file is not this team's, so this node keeps its own. " + RenewTokenFile)
-	}
+	return isOverdue
 }
 
 // setSeeds replaces the seeds, and reports whether any is new. An address that stays keeps its backoff.
-func (c *Cluster) setSeeds(w *wanted, found []*seed) (hasNew bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
+func (w *wanted) setSeeds(found []*seed) (hasNew bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
 	old := w.seeds
 	w.seeds = nil
 	for _, s := range found {
@@ -180,19 +179,11 @@ func (c *Cluster) setSeeds(w *wanted, found []*seed) (hasNew bool) {
 	return hasNew
 }
 
-// missingSeeds returns the seeds at which no known member is. pass.dialMembers takes care of the others, unless they
-// may need the token file's newer token.
-func (p *pass) missingSeeds() (missing []*seed) {
-	covered := map[string]bool{string(p.self): true} // URLs and IDs
-	for id, k := range p.known {
-		if _, here := p.connected[id]; here || !p.wanted.hasNewer {
-			covered[string(id)] = true
-			for _, url := range k.urls {
-				covered[url] = true
-			}
-		}
-	}
-	for _, s := range p.wanted.seeds {
+// missingSeeds returns the seeds at which no known member is. Dialer.dialMembers takes care of the others, unless they
+// may need the token file's newer token. The caller must hold w.mu.
+func (w *wanted) missingSeeds(p *pass, roster *Roster) (missing []*seed) {
+	covered := roster.covered(func(id identity.ID) bool { return p.isConnected(id) || !w.hasNewer })
+	for _, s := range w.seeds {
 		if covered[s.address] || covered[string(s.found)] {
 			s.missingSince = p.now
 		} else {
@@ -202,69 +193,34 @@ func (p *pass) missingSeeds() (missing []*seed) {
 	return missing
 }
 
-func (c *Cluster) dialSeed(ctx context.Context, s *seed) {
-	found, err := c.joinAt(ctx, s.link)
+// covered returns the ID of this node, and the IDs and URLs of the peers that count.
+func (r *Roster) covered(counts func(identity.ID) bool) map[string]bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	covered := map[string]bool{string(r.state.Self): true}
+	for id, p := range r.peers {
+		if counts(id) {
+			covered[string(id)] = true
+			for _, url := range p.urls {
+				covered[url] = true
+			}
+		}
+	}
+	return covered
+}
+
+func (d *Dialer) dialSeed(w *wanted, s *seed) {
+	found, err := d.joiner.joinAt(w.ctx, s.link)
 	if errors.Is(err, session.ErrSelf) {
-		found = c.self
+		found = d.config.Folder.Key().ID()
 	}
 	isRefused := errors.Is(err, session.ErrToken)
-	c.mu.Lock()
+	w.mu.Lock()
 	isNews := isRefused && !s.isRefused
 	s.found = found
 	s.isRefused = isRefused
-	c.mu.Unlock()
-	if isNews && c.config.Sources.TokenFile != nil {
-		c.config.Log.Warn("a node at the join address has another token. "+RenewTokenFile, "url", s.link.URL)
-	}
-}
-
-// RenewTokenFile is the advice for a node whose token file is outdated.
-const RenewTokenFile = `Removing a member changes the team's token. ` +
-	`"caucus invite" prints it there, after #join=: write it into the --token-file.`
-
-// adoptTokenFile gives a starting node the token of its token file. If the node's team has ever replaced its token,
-// the file may be outdated. Then only a teammate can confirm it; see Finder.withTokens. An
-// administrator takes only her own tokens.
-func (c *Cluster) adoptTokenFile() error {
-	if c.config.Sources.TokenFile == nil {
-		return nil
-	}
-	given := c.config.Sources.TokenFile()
-	own, number := c.config.Folder.Token()
-	if own == *given || number > 0 || leadsAdminAway(c.config.Folder, *given) {
-		return nil
-	}
-	if c.adminID() != "" {
-		c.keepEntry(own) // it counts only if the new token turns out to be of the same team
-	}
-	return c.config.Folder.SetToken(*given, 0)
-}
-
-// learnTokenNumber completes what adoptTokenFile has begun. A token file does not say how often the team has replaced
-// its token, nor whom it has removed, so the node asks a peer that knows.
-func (c *Cluster) learnTokenNumber(peer identity.ID) {
-	token, own := c.config.Folder.Token()
-	number := c.sessions.TokenNumber(peer, token)
-	if c.config.Sources.TokenFile == nil || own > 0 || number == 0 {
-		return
-	}
-	theirs, err := c.fetchTeamList(c.ctx, peer)
-	if err != nil {
-		return // the next session tries again
-	}
-	c.tokenMu.Lock()
-	now, own := c.config.Folder.Token()
-	isCurrent := now == token && own == 0
-	if isCurrent {
-		c.mu.Lock()
-		c.tags = theirs.Tags
-		c.mu.Unlock()
-		_ = c.config.Folder.SetToken(token, number) // a failed write is retried
-	}
-	c.tokenMu.Unlock()
-	if isCurrent {
-		c.takeListedPin(peer, theirs)
-		c.fetchHistory(c.ctx, peer)
-		c.applyRemovals(theirs)
+	w.mu.Unlock()
+	if isNews && d.config.Sources.TokenFile != nil {
+		d.config.Log.Warn("a node at the join address has another token. "+RenewTokenFile, "url", s.link.URL)
 	}
 }

@@ -2,29 +2,31 @@ package cluster
 
 import (
 	"context"
-	"fmt"
+	"sync"
 	"time"
 )
 
-// Start starts the background tasks, which join the wanted team and keep it connected. They run until ctx ends or Close
-// is called.
-func (c *Cluster) Start(ctx context.Context) error {
-	if err := c.save(); err != nil {
-		return fmt.Errorf("writing to the state directory: %w", err)
+// tasks are the goroutines of a Cluster.
+type tasks struct {
+	sync.WaitGroup
+	ctx    context.Context // ends with the cluster
+	cancel context.CancelFunc
+}
+
+func newTasks() *tasks {
+	ctx, cancel := context.WithCancel(context.Background())
+	return &tasks{ctx: ctx, cancel: cancel}
+}
+
+// pause sleeps, unless the cluster stops meanwhile.
+func (t *tasks) pause(d time.Duration) {
+	if d <= 0 { // under synctest, timers that are due at once can crash the race detector
+		return
 	}
-	context.AfterFunc(ctx, c.cancel)
-	c.mu.Lock()
-	c.announced = true
-	c.mu.Unlock()
-	c.wake()
-	c.watch(c.announceTask())
-	c.watch(c.reconcile)
-	c.watch(c.checkSessions)
-	c.watch(c.persistContacts)
-	if c.config.Sources.Multicast {
-		c.watch(c.advertise)
+	select {
+	case <-t.ctx.Done():
+	case <-time.After(d):
 	}
-	return nil
 }
 
 // idleInterval is the delay that a background task returns when it has nothing scheduled.
@@ -40,12 +42,12 @@ func (c *Cluster) watch(task func() (next time.Duration)) {
 		default:
 		}
 	})
-	c.running.Go(func() {
-		for c.ctx.Err() == nil {
+	c.tasks.Go(func() {
+		for c.tasks.ctx.Err() == nil {
 			due := time.After(task())
-			c.pause(time.Duration(len(c.sessions.Peers())) * c.config.Pace / 250)
+			c.tasks.pause(time.Duration(len(c.sessions.Peers())) * c.config.Pace / 250)
 			select {
-			case <-c.ctx.Done():
+			case <-c.tasks.ctx.Done():
 			case <-changed:
 			case <-due:
 			}
@@ -53,12 +55,11 @@ func (c *Cluster) watch(task func() (next time.Duration)) {
 	})
 }
 
-func (c *Cluster) pause(d time.Duration) {
-	if d <= 0 { // under synctest, timers that are due at once can crash the race detector
-		return
-	}
-	select {
-	case <-c.ctx.Done():
-	case <-time.After(d):
-	}
+// persistContacts is the background task that saves the contacts, so that a slow disk does not delay dialling. It saves
+// the first contact at once, so a killed node finds its team again. Later changes are batched for a few seconds.
+func (c *Cluster) persistContacts() time.Duration {
+	peers := time.Duration(len(c.sessions.Peers()))
+	c.Keeper.store.saveOrWarn()
+	c.tasks.pause(min(peers, 1+peers/10) * c.config.Pace)
+	return idleInterval
 }

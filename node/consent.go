@@ -3,7 +3,7 @@ package node
 import (
 	"context"
 
-	"caucus/cluster"
+	"caucus/cluster/membership"
 	"caucus/node/privacy"
 	"caucus/node/team"
 )
@@ -12,13 +12,13 @@ import (
 func (n *Node) Consent() *privacy.Consent { return n.consent }
 
 // Team returns the tag of the node's team. It is unknown while a link may still lead to another one.
-func (n *Node) Team() (tag cluster.TeamTag, isKnown bool) {
+func (n *Node) Team() (tag membership.Tag, isKnown bool) {
 	isKnown = !n.IsJoining() || n.finder.IsRejoining(n.status.Join.Links)
-	return n.cluster.TeamTag(), isKnown
+	return n.cluster.Membership().Tag(), isKnown
 }
 
 // HasLeft reports whether the node is certainly no longer in a team.
-func (n *Node) HasLeft(team cluster.TeamTag) bool { return n.cluster.HasLeft(team) }
+func (n *Node) HasLeft(team membership.Tag) bool { return n.cluster.Joiner.HasLeft(team) }
 
 // watchAudience calls onChange whenever the node's team has become known, or it has left a team of its audience.
 func (n *Node) watchAudience(onChange func(context.Context)) {

@@ -29,12 +29,12 @@ func (n *Node) meet(ctx context.Context, isRejoining bool) {
 // CheckLinks returns nil if one of the links in c.Join would let this node in, without joining. Call it before a change
 // of settings, so that a bad link changes nothing. c.Folder must be open.
 func (n *Node) CheckLinks(ctx context.Context, c Config) error {
-	isOwn := func(link identity.Link) bool { return link.Token != nil && n.cluster.IsInTeamOf(link) }
+	isOwn := func(link identity.Link) bool { return link.Token != nil && n.cluster.Joiner.IsInTeamOf(link) }
 	if slices.ContainsFunc(c.Join, isOwn) {
 		return nil
 	}
 	f := c.finder(n.URL())
-	return status.CheckError(f, n.cluster.Check(ctx, f, c.Join))
+	return status.CheckError(f, n.cluster.Joiner.Check(ctx, f, c.Join))
 }
 
 // JoinLink returns the link with which another node joins this team.
@@ -44,7 +44,7 @@ func (n *Node) JoinLink() string { return n.cluster.Link().String() }
 func (n *Node) Joined() <-chan error { return n.joined }
 
 // IsJoining reports whether the node still tries its join links.
-func (n *Node) IsJoining() bool { return n.cluster.Joining().IsPending }
+func (n *Node) IsJoining() bool { return n.cluster.Joiner.State().IsPending }
 
 // IsAlone reports whether no teammate is connected.
 func (n *Node) IsAlone() bool { return n.cluster.IsAlone() }

@@ -61,7 +61,7 @@ func spyOn(t *simulation.T, root string, n *running, bo node.Config, card team.C
 		})
 	}
 	link := nodetest.Link(t, n.Node)
-	if err := cmp.Or(c.Start(t.Context()), c.Join(t.Context(), link)); err != nil {
+	if err := cmp.Or(c.Start(t.Context()), c.Joiner.Join(t.Context(), link)); err != nil {
 		t.Fatal(err)
 	}
 	spy.AwaitCards(t.Context())

@@ -4,7 +4,7 @@ import (
 	"context"
 	"reflect"
 
-	"caucus/cluster"
+	"caucus/cluster/membership"
 	"caucus/internal/agent/resume"
 	"caucus/internal/settings"
 	"caucus/ml"
@@ -58,10 +58,10 @@ func (h *runner) checkHandOutTask(d resume.Decision) resume.Decision {
 
 // audienceOf returns the teams of the consents. One whose team is pending has none: the node avoids its old team.
 func audienceOf(scopes settings.Scopes) privacy.Audience {
-	teams := func(keys ...settings.Key) (tags []cluster.TeamTag) {
+	teams := func(keys ...settings.Key) (tags []membership.Tag) {
 		for _, k := range keys {
 			if scope, isGiven := scopes[k]; isGiven && !scope.IsPending() {
-				tags = append(tags, cluster.TeamTag(scope.Team))
+				tags = append(tags, membership.Tag(scope.Team))
 			}
 		}
 		return tags
@@ -85,7 +85,7 @@ func (h *runner) askForReview(ctx context.Context) {
 // it has left. It fails only if the node does not run any more.
 func (h *runner) reviewConsents(ctx context.Context) error {
 	h.bindConsents()
-	fits := func(s settings.Scope) bool { return s.IsPending() || !h.node.HasLeft(cluster.TeamTag(s.Team)) }
+	fits := func(s settings.Scope) bool { return s.IsPending() || !h.node.HasLeft(membership.Tag(s.Team)) }
 	off, notes := h.plan.Record.Scopes().Lapse(h.plan.Settings, "team", fits)
 	if off.IsEmpty() {
 		return nil

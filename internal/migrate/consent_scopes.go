@@ -1,7 +1,7 @@
 package migrate
 
 import (
-	"caucus/cluster"
+	"caucus/cluster/membership"
 	"caucus/internal/settings"
 )
 
@@ -10,7 +10,7 @@ import (
 // task, once [Task] has renamed its columns.
 func bindConsents(f *folder) {
 	before := settings.ReadBeforeJoin(f)
-	team := settings.Scope{Team: string(cluster.TagOf(f.secrets.Token))}
+	team := settings.Scope{Team: string(membership.TagOf(f.secrets.Token))}
 	bind := func(file string, l *settings.Last) {
 		scopes := settings.Scopes{}
 		for _, k := range settings.Consents {

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"caucus/cluster"
 	"caucus/cluster/ledger"
+	"caucus/cluster/membership"
 	"caucus/cluster/state"
 	"caucus/internal/settings"
 	"caucus/ml"
@@ -116,7 +116,7 @@ var stepCases = []struct {
 	{
 		name: "a consent is bound to the team", fixture: "0.11.0/state/nodes/teacher",
 		read: fromSettings(func(l *settings.Last) any {
-			return []any{len(l.Scopes()), l.Scopes()[settings.HandOut].Team == string(cluster.TagOf(l.Token))}
+			return []any{len(l.Scopes()), l.Scopes()[settings.HandOut].Team == string(membership.TagOf(l.Token))}
 		}),
 		want: "[1 true]",
 	},

@@ -13,7 +13,7 @@ var Consents = []Key{Lend, Answers, SendRows, HandOut, Test}
 
 // A Scope is what a consent was given for. The zero value matches no team.
 type Scope struct {
-	Team  string `json:"team,omitempty"`  // a cluster.TeamTag
+	Team  string `json:"team,omitempty"`  // a membership.Tag
 	Links string `json:"links,omitempty"` // in place of Team, until the node has followed the links with this digest
 	Task  Task   `json:"task,omitzero"`
 

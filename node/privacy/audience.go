@@ -7,13 +7,14 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/membership"
 	"caucus/node/api"
 )
 
 // An Audience has the teams for which the owner has turned on each kind of sharing. The node must be in all that a field
 // lists, so an empty one allows any team.
 type Audience struct {
-	Lend, SendRows, HandOut []cluster.TeamTag
+	Lend, SendRows, HandOut []membership.Tag
 }
 
 var errOtherTeam = errors.New("its owner has shared that with another team")
@@ -37,7 +38,7 @@ func (c *Consent) SetAudience(a Audience) { c.audience.Store(&a) }
 // Gate returns a gate that blocks what was meant for another team, and passes all else on to next.
 func (c *Consent) Gate(next cluster.Gate) cluster.Gate {
 	return func(m cluster.Message) ([]byte, error) {
-		var teams []cluster.TeamTag
+		var teams []membership.Tag
 		switch a := c.audience.Load(); m.What {
 		case api.SentCopies, api.SentSealed:
 			teams = a.Lend
@@ -59,10 +60,10 @@ func (c *Consent) MayHandOut() bool { return c.isAmong(c.audience.Load().HandOut
 // HasLeftAudience reports whether the node is certainly no longer in some team of its audience.
 func (c *Consent) HasLeftAudience() bool {
 	a := c.audience.Load()
-	return slices.ContainsFunc(slices.Concat(a.Lend, a.SendRows, a.HandOut), c.cluster.HasLeft)
+	return slices.ContainsFunc(slices.Concat(a.Lend, a.SendRows, a.HandOut), c.cluster.Joiner.HasLeft)
 }
 
 // isAmong reports whether the node is in all the teams, and so is a peer if it has a session.
-func (c *Consent) isAmong(teams []cluster.TeamTag, peer identity.ID) bool {
-	return !slices.ContainsFunc(teams, func(tag cluster.TeamTag) bool { return !c.cluster.IsTeammate(peer, tag) })
+func (c *Consent) isAmong(teams []membership.Tag, peer identity.ID) bool {
+	return !slices.ContainsFunc(teams, func(tag membership.Tag) bool { return !c.cluster.IsTeammate(peer, tag) })
 }

@@ -65,7 +65,7 @@ func witnessOf(t *simulation.T, bo node.Config, n running) *witness {
 	})
 	w.team = team.New(c, folder, bo.Log, w, team.Card{Groups: bo.Groups})
 	t.Cleanup(func() { w.team.Close() })
-	check(t, cmp.Or(c.Start(t.Context()), c.Join(t.Context(), n.link())))
+	check(t, cmp.Or(c.Start(t.Context()), c.Joiner.Join(t.Context(), n.link())))
 	w.team.AwaitCards(t.Context())
 	return w
 }

@@ -78,7 +78,7 @@ func (s *Server) cardOf(c *gin.Context, v *team.View, redact bool) api.Card {
 	reply.Revision = s.revision(v.Asked)
 	reply.NoRecipients = privacy.NoRecipients
 	if !s.Here {
-		reply.Recipients = privacy.Recipients(v.Asked, isOwner, s.Team.Cluster.RemovedBy() != "")
+		reply.Recipients = privacy.Recipients(v.Asked, isOwner, s.Team.Cluster.Keeper.RemovedBy() != "")
 	}
 	for _, m := range v.Asked.Voters {
 		if m.CanVote() {

@@ -39,7 +39,7 @@ func sendEvent(c *gin.Context, name string, body any) {
 
 // events streams all that the web UI shows to its owner, as it changes.
 func (s *Server) events(c *gin.Context) (any, error) {
-	s.Team.Cluster.RedialSoon() // whoever opens the web UI expects to see the members that are back
+	s.Team.Cluster.Dialer.RedialSoon() // whoever opens the web UI expects to see the members that are back
 	core := func(ctx context.Context, send func(string, any) bool) {
 		Repeat(ctx, time.Second, func() {
 			send("members", s.Members(ctx))

@@ -14,6 +14,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/membership"
 	"caucus/internal/advice"
 	"caucus/node/api"
 	"caucus/node/consensus/history"
@@ -26,12 +27,12 @@ type membersQuery struct {
 }
 
 func (s *Server) members(c *gin.Context) (any, error) {
-	if s.Team.Cluster.Joining().IsPending {
-		s.Team.Cluster.RedialOnRequest() // the user may be checking whether the join has worked
+	if s.Team.Cluster.Joiner.State().IsPending {
+		s.Team.Cluster.Dialer.RedialOnRequest() // the user may be checking whether the join has worked
 	}
 	reply := s.Members(c.Request.Context())
 	if name := c.Query("removing"); name != "" {
-		for _, m := range s.Team.Cluster.MetByOthers(c.Request.Context(), name) {
+		for _, m := range s.Team.Cluster.Remover.MetByOthers(c.Request.Context(), name) {
 			reply.Keepable = append(reply.Keepable, api.MemberKey{ID: string(m.ID), Name: m.Name})
 		}
 	}
@@ -62,11 +63,11 @@ func (s *Server) remove(c *gin.Context) (any, error) {
 			return nil, fmt.Errorf("%s votes from a model file. %w", m.Name, advice.RemoveModelFile)
 		}
 	}
-	removed, unconfirmed, err := s.Team.Cluster.Remove(c.Request.Context(), c.Param("name"), keepOf(options))
+	removed, unconfirmed, err := s.Team.Cluster.Remover.Remove(c.Request.Context(), c.Param("name"), keepOf(options))
 	if _, isDisk := errors.AsType[syscall.Errno](err); isDisk {
 		const text = "%s is removed, but a restart would undo that on this node until its disk has space: %w"
 		return nil, diskProblem(fmt.Errorf(text, removed.Name, err))
-	} else if _, isRefused := errors.AsType[cluster.NotAdminError](err); isRefused {
+	} else if _, isRefused := errors.AsType[membership.NotAdminError](err); isRefused {
 		return nil, problem(http.StatusForbidden, err.Error())
 	} else if err != nil && s.forget(c.Param("name")) { // the member has left already, but an add-on still listed it
 		removed.Name = c.Param("name")
@@ -96,7 +97,7 @@ func (s *Server) remove(c *gin.Context) (any, error) {
 // the user was shown does need it if no teammate has named it again.
 func (s *Server) addKept(reply *api.Removed, removed identity.ID, shown []api.MemberKey) {
 	isKept := map[identity.ID]bool{}
-	for _, m := range s.Team.Cluster.Keepable() {
+	for _, m := range s.Team.Cluster.Remover.Keepable() {
 		reply.Kept = append(reply.Kept, m.Name)
 		isKept[m.ID] = true
 	}
@@ -109,8 +110,8 @@ func (s *Server) addKept(reply *api.Removed, removed identity.ID, shown []api.Me
 }
 
 func (s *Server) retire(c *gin.Context) (any, error) {
-	retired, unconfirmed, err := s.Team.Cluster.Retire(c.Request.Context(), c.Param("name"))
-	if _, isRefused := errors.AsType[cluster.NotAdminError](err); isRefused {
+	retired, unconfirmed, err := s.Team.Cluster.Remover.Retire(c.Request.Context(), c.Param("name"))
+	if _, isRefused := errors.AsType[membership.NotAdminError](err); isRefused {
 		return nil, problem(http.StatusForbidden, err.Error())
 	} else if err != nil {
 		return nil, err
@@ -129,16 +130,16 @@ func (s *Server) forget(nameOrID string) (found bool) {
 }
 
 func (s *Server) leave(c *gin.Context) (any, error) {
-	s.Team.Cluster.ForgetLinks() // or a pending join could lend the model after the add-ons have taken it back
+	s.Team.Cluster.Joiner.ForgetLinks() // or a pending join could lend the model after the add-ons have taken it back
 	var notes []string
 	for _, sayGoodbye := range s.OnLeave {
 		notes = append(notes, sayGoodbye(c.Request.Context()))
 	}
-	if s.Team.Cluster.IsResignationLost() {
+	if s.Team.Cluster.Keeper.IsResignationLost() {
 		notes = append(notes, "No member was connected, so they still take this node for their "+
 			"administrator, and nobody can remove. To tell them, join by a member's link, and leave again.")
 	}
-	if err := s.Team.Cluster.Leave(); err != nil {
+	if err := s.Team.Cluster.Joiner.Leave(); err != nil {
 		return nil, diskProblem(err)
 	}
 	s.Team.Refresh()

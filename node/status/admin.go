@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"caucus/cluster"
+	"caucus/cluster/membership"
 	"caucus/cluster/session"
 	"caucus/internal/phrase"
 	"caucus/node/api"
@@ -21,25 +22,25 @@ const (
 
 // addAdmin adds the team's administrator and its recent removals to the reply of GET /members.
 func addAdmin(reply *api.Members, c *cluster.Cluster, isJoined bool) {
-	admin := c.Admin()
+	admin := c.Membership().Administrator()
 	if admin.ID != "" {
 		reply.Admin = &api.Admin{ID: string(admin.ID), Name: admin.Name}
 	}
-	reply.RemovedBy = c.RemovedBy()
+	reply.RemovedBy = c.Keeper.RemovedBy()
 	reply.AdminNotes = append(adminNotes(c, admin, isJoined), conflictNotes(c)...)
-	for _, m := range c.Keepable() {
+	for _, m := range c.Remover.Keepable() {
 		reply.Keepable = append(reply.Keepable, api.MemberKey{ID: string(m.ID), Name: m.Name})
 	}
-	for _, r := range slices.Backward(c.Removals()) {
+	for _, r := range slices.Backward(c.Membership().Removals) {
 		if time.Since(r.Time) < removalAge && len(reply.Removals) < listedRemovals {
 			removal := api.Removal{Name: r.Name, By: r.ByName, Time: r.Time, IsRefused: r.IsRefused}
-			removal.Text = event.Describe(removalEvent(r))
+			removal.Text = event.Describe(removalEvent(r.Removal))
 			reply.Removals = append(reply.Removals, removal)
 		}
 	}
 }
 
-func removalEvent(r cluster.Removal) api.Event {
+func removalEvent(r membership.Removal) api.Event {
 	e := api.Event{Kind: api.EventRemoval, Member: r.Name, MemberID: string(r.ID), Peer: r.ByName, PeerID: string(r.By)}
 	if r.IsRefused {
 		e.Kind = api.EventRefusal
@@ -49,7 +50,7 @@ func removalEvent(r cluster.Removal) api.Event {
 
 // conflictNotes reports concurrent removals that could not be merged.
 func conflictNotes(c *cluster.Cluster) (notes []string) {
-	if conflict := c.RemovalStatus().Conflict; conflict.By != "" && !conflict.IsSplit {
+	if conflict := c.Membership().RemovalStatus().Conflict; conflict.By != "" && !conflict.IsSplit {
 		const text = "a removal by %s is undone, since that member had been locked out itself. " +
 			"Check the members, and repeat the removal if needed"
 		notes = append(notes, fmt.Sprintf(text, conflict.ByName))
@@ -63,9 +64,9 @@ func conflictNotes(c *cluster.Cluster) (notes []string) {
 // splitNote says how the team has split, or returns "".
 func splitNote(c *cluster.Cluster) string {
 	const lockout = "%s and a member on this side have locked each other out"
-	status := c.RemovalStatus()
-	apart := c.MembersApart()
-	rivals := c.Rivals()
+	status := c.Membership().RemovalStatus()
+	apart := c.Keeper.MembersApart()
+	rivals := c.Membership().Rivals()
 	switch {
 	case len(status.Disputes) > 0:
 		return disputeNote(status)
@@ -76,14 +77,14 @@ func splitNote(c *cluster.Cluster) string {
 		const text = "the team may have split: %s followed a different removal, or joined another team. " +
 			"After a split, one side joins by the other's link"
 		return fmt.Sprintf(text, phrase.First(rivals, 3))
-	case status.Conflict.IsSplit && !c.IsOnThisSide(status.Conflict.By): // its record can outlast the split
+	case status.Conflict.IsSplit && !c.Keeper.IsOnThisSide(status.Conflict.By): // its record can outlast the split
 		return fmt.Sprintf(lockout, status.Conflict.ByName)
 	}
 	return ""
 }
 
 // disputeNote names the removals of the first open dispute, and the ways to settle it.
-func disputeNote(status cluster.RemovalStatus) string {
+func disputeNote(status membership.RemovalStatus) string {
 	var barred []string
 	for _, d := range status.Disputes {
 		barred = append(barred, d.Theirs.Name)
@@ -99,7 +100,7 @@ func disputeNote(status cluster.RemovalStatus) string {
 }
 
 // adminNotes warns of members that may not follow this node when somebody is removed.
-func adminNotes(c *cluster.Cluster, admin cluster.Admin, isJoined bool) (notes []string) {
+func adminNotes(c *cluster.Cluster, admin membership.Admin, isJoined bool) (notes []string) {
 	if admin.Conflicts != nil {
 		const text = "the administrator that %s would obey is not the one of this node's join link, " +
 			"so a removal may split the team. Ask the team's founder for the link"
@@ -121,7 +122,7 @@ func adminNotes(c *cluster.Cluster, admin cluster.Admin, isJoined bool) (notes [
 	}
 	if dropouts != nil && isJoined && splitNote(c) == "" {
 		link := "This node's link"
-		if admin.ID != "" && !admin.IsPresent { // she may have replaced this node's link, too
+		if admin.ID != "" && !c.IsAdminPresent() { // she may have replaced this node's link, too
 			link = "The link of " + admin.Name
 		}
 		note := phrase.First(dropouts, 3) + " dropped out, and got a newer join link, " +

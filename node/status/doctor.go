@@ -46,7 +46,7 @@ func (d Doctor) Check() []api.Finding {
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second) // a language model may need 15 s
 	defer cancel()
 	r := d.Reporter
-	r.Cluster.RedialSoon()
+	r.Cluster.Dialer.RedialSoon()
 	teammates := presenceIn(r.Team)
 	isIn, line := r.line(teammates) // before the slow check, so that it agrees with teammates
 	return slices.Concat(

@@ -8,8 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/membership"
 	"caucus/node/api"
 	"caucus/node/event"
 	"caucus/node/team"
@@ -34,7 +34,7 @@ type Observer struct {
 	details  map[api.EventKind]string
 	warnings map[string]bool // the mismatches and notes that were published
 	notes    int             // the most notes that this node's model has had
-	removals map[cluster.Removal]bool
+	removals map[membership.Removal]bool
 	recheck  time.Time // when a view is requested, for members that are still adopting classes
 }
 
@@ -48,10 +48,10 @@ func Observe(t *team.Team, members func(*team.View) api.Members, addresses Addre
 		muted:     map[identity.ID]bool{},
 		details:   map[api.EventKind]string{},
 		warnings:  map[string]bool{},
-		removals:  map[cluster.Removal]bool{},
+		removals:  map[membership.Removal]bool{},
 	}
-	for _, r := range t.Cluster.Removals() {
-		o.removals[r] = true
+	for _, r := range t.Cluster.Membership().Removals {
+		o.removals[r.Removal] = true
 	}
 	events.Publish(memberEvent(api.EventStart, members(t.CurrentView()).Members[0]))
 	o.Update()
@@ -91,8 +91,9 @@ func (o *Observer) publishAbout(kind api.EventKind, name string, id identity.ID)
 
 func (o *Observer) publishRemovals(v *team.View) {
 	before := o.removals
-	o.removals = map[cluster.Removal]bool{}
-	for _, r := range o.team.Cluster.Removals() {
+	o.removals = map[membership.Removal]bool{}
+	for _, signed := range o.team.Cluster.Membership().Removals {
+		r := signed.Removal
 		isGone := !r.IsRefused && r.ID != v.Self.ID && o.team.Cluster.Name(r.ID) == ""
 		if m := v.Member(r.ID); !before[r] && isGone && m != nil && m.Online {
 			continue // the next view will lack it
@@ -111,7 +112,7 @@ func (o *Observer) publishRemovals(v *team.View) {
 }
 
 func (o *Observer) publishResignation() {
-	admin := o.team.Cluster.Admin()
+	admin := o.team.Cluster.Membership().Administrator()
 	if o.hasAdmin && admin.HasResigned {
 		o.events.Publish(api.Event{Kind: api.EventResignation})
 	}
@@ -128,7 +129,7 @@ func (o *Observer) publishDepartures(now api.Members, v *team.View) {
 		case slices.ContainsFunc(now.Members, isOnline):
 		case away < 0:
 			o.publishAbout(api.EventLeave, name, id)
-		case !wasOnline || o.team.Cluster.RemovedBy() != "": // its removal explains why the others have gone
+		case !wasOnline || o.team.Cluster.Keeper.RemovedBy() != "": // its removal explains why the others have gone
 		case v.Away[away].Left:
 			o.publishAbout(api.EventShutdown, name, id)
 		default:
@@ -200,7 +201,7 @@ func (o *Observer) publishProblems(now api.Members) {
 		o.details[kind] = detail
 		return detail != before
 	}
-	hasFailed := now.JoinProblem != "" && !o.team.Cluster.Joining().IsFirstAttempt()
+	hasFailed := now.JoinProblem != "" && !o.team.Cluster.Joiner.State().IsFirstAttempt()
 	if hasChanged(api.EventNotJoined, now.JoinProblem) && hasFailed {
 		o.events.Publish(api.Event{Kind: api.EventNotJoined, Detail: now.JoinProblem})
 	}

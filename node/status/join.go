@@ -30,13 +30,13 @@ type Join struct {
 
 // AwaitFirstAttempt returns the result of the first attempt to join, once that or ctx has ended.
 func (j *Join) AwaitFirstAttempt(ctx context.Context) error {
-	j.Team.Await(ctx, func(*team.View) bool { return !j.Cluster.Joining().IsFirstAttempt() })
+	j.Team.Await(ctx, func(*team.View) bool { return !j.Cluster.Joiner.State().IsFirstAttempt() })
 	return j.linkProblem()
 }
 
 // ownNameNote explains why a node is alone if it was told to join a name that leads to itself. Otherwise it returns "".
 func (j *Join) ownNameNote() string {
-	name := j.Cluster.Joining().OwnName
+	name := j.Cluster.Joiner.State().OwnName
 	if name == "" || len(j.Cluster.Away()) > 0 {
 		return ""
 	}
@@ -45,7 +45,7 @@ func (j *Join) ownNameNote() string {
 
 // linkProblem returns why no join link has worked yet, or nil.
 func (j *Join) linkProblem() error {
-	state := j.Cluster.Joining()
+	state := j.Cluster.Joiner.State()
 	if state.IsFirstAttempt() && j.Cluster.IsAlone() {
 		return joinError{text: "no node has responded at " + j.Links[0].URL + " yet.", retries: true}
 	}
@@ -74,7 +74,8 @@ func (j *Join) problem(teammates presence) error {
 	for _, m := range j.Cluster.Away() {
 		// If no record of the removal has arrived, only the handshake shows it.
 		if errors.Is(m.Problem, session.ErrNewer) {
-			if admin := j.Cluster.Admin(); !admin.IsPresent {
+			if !j.Cluster.IsAdminPresent() {
+				admin := j.Cluster.Membership().Administrator()
 				const why = "your team has a new join link, perhaps because a member was removed"
 				return j.lockedOut(why, cmp.Or(admin.Name, m.Name), m.Problem)
 			}
@@ -88,16 +89,16 @@ func (j *Join) problem(teammates presence) error {
 
 // hidesLockout reports whether a failed join blames the network, although a removal has voided all of its links.
 func (j *Join) hidesLockout(problem error) bool {
-	isLockedOut := j.Cluster.RemovalStatus().IsLockedOut
+	isLockedOut := j.Cluster.Membership().RemovalStatus().IsLockedOut
 	return isLockedOut && !slices.ContainsFunc(j.Links, j.Finder.MayBringToken) && !errors.Is(problem, session.ErrToken)
 }
 
 // provenLockout returns an error if this node knows of a removal that has replaced its token.
 func (j *Join) provenLockout() error {
-	if remover := j.Cluster.RemovedBy(); remover != "" {
+	if remover := j.Cluster.Keeper.RemovedBy(); remover != "" {
 		return j.lockedOut(remover+" has removed this node, so your team has a new join link", remover, session.ErrNewer)
 	}
-	switch s := j.Cluster.RemovalStatus(); {
+	switch s := j.Cluster.Membership().RemovalStatus(); {
 	case s.IsLockedOut:
 		const why = "your team has a new join link, because a member was removed while this node was offline"
 		return j.lockedOut(why, s.Remover, session.ErrNewer)
@@ -111,7 +112,7 @@ func (j *Join) provenLockout() error {
 // lockedOut says whom to ask for the team's new link. In a dispute, that may be a removed member, so disputeNote
 // gives the advice instead.
 func (j *Join) lockedOut(why, name string, err error) error {
-	if len(j.Cluster.RemovalStatus().Disputes) > 0 {
+	if len(j.Cluster.Membership().RemovalStatus().Disputes) > 0 {
 		return joinError{text: why + ".", cause: err}
 	}
 	return joinError{text: fmt.Sprintf(`%s. Ask %s for it ("caucus invite" prints it there).`, why, name), cause: err}
@@ -121,7 +122,7 @@ func (j *Join) lockedOut(why, name string, err error) error {
 // with its own team's link while all teammates are offline: its replies already list them as missing.
 func (j *Join) HasNotJoined() bool {
 	// Each request comes here, and Problem is slower.
-	if !j.Cluster.Joining().IsPending && len(j.Team.CurrentView().Away) == 0 {
+	if !j.Cluster.Joiner.State().IsPending && len(j.Team.CurrentView().Away) == 0 {
 		return false
 	}
 	problem := j.Problem()

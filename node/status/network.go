@@ -105,7 +105,7 @@ func (n *Network) checkPublicURL(ctx context.Context, url string) api.Finding {
 		}
 		return canReach.failed(fmt.Sprintf("No. %s does not reach this node: %s.", url, problem), do)
 	}
-	if err := n.Cluster.CheckAddress(ctx, url); err != nil {
+	if err := n.Cluster.Joiner.CheckAddress(ctx, url); err != nil {
 		const do = "The tunnel or proxy must lead to this node, and pass WebSockets for /gossip. " +
 			"For nginx, use configs/nginx/caucus.conf."
 		return canReach.failed("No. HTTP requests arrive, but teammates cannot join: "+err.Error()+".", do)

@@ -73,7 +73,7 @@ func (t *Team) exchangeCards() {
 func (t *Team) awaitTokenOf(ctx context.Context, peer identity.ID) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	t.Await(ctx, func(*View) bool { return t.Cluster.IsTeammate(peer, t.Cluster.TeamTag()) })
+	t.Await(ctx, func(*View) bool { return t.Cluster.IsTeammate(peer, t.Cluster.Membership().Tag()) })
 }
 
 func (t *Team) fetchCard(ctx context.Context, m *Member) error {

@@ -150,8 +150,8 @@ func (c *Contest) StartMeasuring() {
 // isTestActive reports whether the leaderboard may change. It may not if the node has left the team of its test, or is
 // still joining the team whose table it is trained on.
 func (c *Contest) isTestActive() bool {
-	if members := c.team.Cluster; c.Taken != nil && members.Joining().IsPending {
-		sharesToken := members.IsTeammate(c.Taken.Keeper, members.TeamTag()) // false until this node has taken its token
+	if members := c.team.Cluster; c.Taken != nil && members.Joiner.State().IsPending {
+		sharesToken := members.IsTeammate(c.Taken.Keeper, members.Membership().Tag()) // false until this node has taken its token
 		if !members.IsKnownMember(c.Taken.Keeper) || !sharesToken {
 			return false
 		}

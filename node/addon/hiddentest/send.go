@@ -42,7 +42,7 @@ type sender struct {
 // ServeHTTP serves the table to a client that proves it knows the team's secret token. With ?rows=false, it serves only the
 // table's description.
 func (s *sender) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if s.team.Cluster.AvoidsOldTeam() {
+	if s.team.Cluster.Joiner.AvoidsOldTeam() {
 		http.Error(w, "This node is joining another team.", http.StatusServiceUnavailable)
 		return
 	}

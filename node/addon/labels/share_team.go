@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"caucus/cluster"
+	"caucus/cluster/membership"
 	"caucus/cluster/state"
 )
 
@@ -18,7 +19,7 @@ const TeamFile = "labels-team"
 
 // An audience is the team for which Share was last called.
 type audience struct {
-	team      cluster.TeamTag
+	team      membership.Tag
 	isCurrent bool     // the node is in that team
 	columns   []string // sorted; nil for rows that were shared before a consent named any
 }
@@ -29,7 +30,7 @@ func readAudience(folder *state.Folder) (audience, error) {
 		return audience{}, nil
 	}
 	tag, columns, hasColumns := bytes.Cut(text, []byte("\n"))
-	a := audience{team: cluster.TeamTag(tag)}
+	a := audience{team: membership.Tag(tag)}
 	if hasColumns && json.Unmarshal(columns, &a.columns) != nil {
 		return audience{}, err // nothing is shared until the next consent
 	}
@@ -42,13 +43,13 @@ func (a audience) mayGet(column string) bool {
 	return isNamed || a.columns == nil
 }
 
-func teamOf(folder *state.Folder) cluster.TeamTag {
+func teamOf(folder *state.Folder) membership.Tag {
 	token, _ := folder.Token()
-	return cluster.TagOf(token)
+	return membership.TagOf(token)
 }
 
 // sharedWith returns the team that may fetch rows.
-func (s *Store) sharedWith() cluster.TeamTag {
+func (s *Store) sharedWith() membership.Tag {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.audience.team
@@ -57,7 +58,7 @@ func (s *Store) sharedWith() cluster.TeamTag {
 // followTeam withdraws the shared rows while the node is in another team. A removal changes only the team's token.
 func (s *Store) followTeam(c *cluster.Cluster) {
 	team := s.sharedWith()
-	isCurrent := c.IsTeam(team)
+	isCurrent := c.Membership().IsTeam(team)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.audience.team != team || s.audience.isCurrent == isCurrent {

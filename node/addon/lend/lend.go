@@ -84,8 +84,8 @@ func Start(s *server.Server, c Config) (*Holders, error) {
 	}
 	// The newest file comes first, so that the order of --with does not decide who votes.
 	slices.SortFunc(e.mailed, func(a, b mailedModel) int { return cmp.Or(b.Time.Compare(a.Time), cmp.Compare(a.owner, b.owner)) })
-	t.Cluster.KeepContacts(func(id identity.ID) bool { return copies.All()[id] != nil }) // forgetting an owner deletes its copy
-	t.Cluster.SetLenders(copies.signedTags)
+	t.Cluster.Keeper.KeepContacts(func(id identity.ID) bool { return copies.All()[id] != nil }) // forgetting an owner deletes its copy
+	t.Cluster.Keeper.SetLenders(copies.signedTags)
 	e.serveOffers()
 	e.serveParts()
 	e.addRoutes(s)

@@ -9,8 +9,8 @@ import (
 	"fmt"
 	"time"
 
-	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/membership"
 	"caucus/cluster/reach"
 	"caucus/ml"
 	"caucus/node/model/lent"
@@ -22,13 +22,13 @@ import (
 // A manifest is what an owner signs: its card, and the hashes of the two large parts of its copy. A manifest without a
 // model is a withdrawal. Of two manifests, the one whose card has the newer Edition counts.
 type manifest struct {
-	Name     string          `json:"name"`
-	Time     time.Time       `json:"time"`
-	Team     cluster.TeamTag `json:"team,omitempty"` // the only team in which it may be passed on; empty in a file
-	Card     team.Card       `json:"card"`
-	ModelSum []byte          `json:"model,omitempty"` // SHA-256 of the model file, or of the answers
-	VotesSum []byte          `json:"votes,omitempty"` // SHA-256 of the sealed out-of-fold predictions
-	Left     bool            `json:"left,omitempty"`  // the owner has also left the team
+	Name     string         `json:"name"`
+	Time     time.Time      `json:"time"`
+	Team     membership.Tag `json:"team,omitempty"` // the only team in which it may be passed on; empty in a file
+	Card     team.Card      `json:"card"`
+	ModelSum []byte         `json:"model,omitempty"` // SHA-256 of the model file, or of the answers
+	VotesSum []byte         `json:"votes,omitempty"` // SHA-256 of the sealed out-of-fold predictions
+	Left     bool           `json:"left,omitempty"`  // the owner has also left the team
 
 	owner  identity.ID
 	signed []byte // the manifest as it is sent and stored

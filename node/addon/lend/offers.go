@@ -11,6 +11,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/membership"
 	"caucus/node/api"
 	"caucus/node/team"
 )
@@ -23,11 +24,11 @@ var topicOffers = cluster.Topic{Name: "copy-offers", Request: cluster.SingleItem
 // An offer tells a member that the sender has a certain manifest. Offers are not signed, so they are not trusted: the most
 // that one can do is start a download, or add a name to the list of missing members.
 type offer struct {
-	Owner      identity.ID     `json:"owner"`
-	Name       string          `json:"name"`
-	Team       cluster.TeamTag `json:"team"`
-	Edition    team.Edition    `json:"edition,omitzero"` // zero if the owner lends, but its copy cannot be passed on
-	Withdrawal bool            `json:"withdrawal,omitempty"`
+	Owner      identity.ID    `json:"owner"`
+	Name       string         `json:"name"`
+	Team       membership.Tag `json:"team"`
+	Edition    team.Edition   `json:"edition,omitzero"` // zero if the owner lends, but its copy cannot be passed on
+	Withdrawal bool           `json:"withdrawal,omitempty"`
 }
 
 func (m *manifest) offer() offer {
@@ -51,7 +52,7 @@ type sentOffers struct {
 // to date, be signed for this team, and pass the export policy.
 func (e *exchange) mayPassOn(l loan) bool {
 	return l.isComplete() && e.own.Policy.CheckBorrowed(l.newest.owner, l.newest.Card.Card) == nil &&
-		e.team.Cluster.Admits(l.newest.owner, l.newest.Team) && !e.isOutdated(l.newest.offer())
+		e.team.Cluster.Membership().Admits(l.newest.owner, l.newest.Team) && !e.isOutdated(l.newest.offer())
 }
 
 // isOutdated reports whether the owner has restarted since it signed the offered manifest, as its card shows. A withdrawal
@@ -76,8 +77,8 @@ func (e *exchange) offers() (offers []offer) {
 		case e.mayPassOn(l):
 			offers = append(offers, l.newest.offer())
 		case l.newest == nil:
-			offers = append(offers, offer{Owner: id, Name: l.model.Name, Team: e.team.Cluster.TeamTag()})
-		case !l.newest.isWithdrawal() && e.team.Cluster.Admits(id, l.newest.Team):
+			offers = append(offers, offer{Owner: id, Name: l.model.Name, Team: e.team.Cluster.Membership().Tag()})
+		case !l.newest.isWithdrawal() && e.team.Cluster.Membership().Admits(id, l.newest.Team):
 			offers = append(offers, offer{Owner: id, Name: l.newest.Name, Team: l.newest.Team})
 		}
 	}
@@ -202,7 +203,7 @@ func (e *exchange) wanted(from identity.ID) (offers []offer) {
 
 // lacks reports whether this node needs the offered copy or withdrawal, and may store it.
 func (e *exchange) lacks(o offer) bool {
-	return o.Edition.Run > 0 && e.store.lacks(o) && e.team.Cluster.Admits(o.Owner, o.Team) && !e.isOutdated(o)
+	return o.Edition.Run > 0 && e.store.lacks(o) && e.team.Cluster.Membership().Admits(o.Owner, o.Team) && !e.isOutdated(o)
 }
 
 // introduceOwners adds the owners of offered copies to the cluster's known members. Answers then list such an owner as
@@ -212,7 +213,7 @@ func (e *exchange) introduceOwners() {
 	for _, m := range e.team.CurrentView().Members[1:] {
 		for _, o := range e.heardFrom(m.ID) {
 			if m.Online && o.Owner != m.ID && !o.Withdrawal && loans[o.Owner].newest == nil {
-				e.team.Cluster.Introduce(o.Owner, o.Name, o.Team)
+				e.team.Cluster.Keeper.Introduce(membership.Introduced{ID: o.Owner, Name: o.Name, Since: o.Team})
 			}
 		}
 	}

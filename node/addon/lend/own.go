@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"caucus/cluster"
+	"caucus/cluster/membership"
 	"caucus/cluster/state"
 	"caucus/node/team"
 )
@@ -25,7 +25,7 @@ type lender struct {
 
 	mu          sync.Mutex
 	signedModel *SignedModel
-	left        cluster.TeamTag // the team that this node is leaving
+	left        membership.Tag // the team that this node is leaving
 }
 
 func newLender(t *team.Team, c Config) *lender {
@@ -53,7 +53,7 @@ func (l *lender) current() *SignedModel {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	old, tag, key := l.signedModel, l.team.Cluster.TeamTag(), l.team.Folder.Key()
+	old, tag, key := l.signedModel, l.team.Cluster.Membership().Tag(), l.team.Folder.Key()
 	if old != nil && old.Team != tag {
 		l.team.NewEdition(l.run)
 	}
@@ -81,6 +81,6 @@ func (l *lender) current() *SignedModel {
 func (l *lender) leave() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.left = l.team.Cluster.TeamTag()
+	l.left = l.team.Cluster.Membership().Tag()
 	l.team.NewEdition(l.run)
 }

@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"sync"
 
-	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/membership"
 	"caucus/cluster/state"
 	"caucus/ml"
 	"caucus/node/model/lent"
@@ -266,8 +266,8 @@ func (c *Store) All() map[identity.ID]*team.LentModel {
 }
 
 // signedTags returns the team tag in each owner's newest manifest.
-func (c *Store) signedTags() map[identity.ID]cluster.TeamTag {
-	tags := map[identity.ID]cluster.TeamTag{}
+func (c *Store) signedTags() map[identity.ID]membership.Tag {
+	tags := map[identity.ID]membership.Tag{}
 	for id, l := range c.snapshot() {
 		if l.newest != nil {
 			tags[id] = l.newest.Team

@@ -11,6 +11,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/cluster/membership"
 	"caucus/node/api"
 	"caucus/node/team"
 )
@@ -130,7 +131,7 @@ func (e *exchange) fetchOffer(from identity.ID, o offer, ask func(cluster.Topic)
 		return errNotHere
 	case m.isWithdrawal():
 		return e.withdraw(m)
-	case !e.team.Cluster.Readmit(m.owner, m.Name, m.Team):
+	case !e.team.Cluster.Keeper.Introduce(membership.Introduced{ID: m.owner, Name: m.Name, Since: m.Team, IsSigned: true}):
 		return errNoRoom
 	}
 	if err := e.store.setManifest(m); err != nil || !e.store.lacks(m.offer()) {
@@ -171,7 +172,7 @@ func (e *exchange) withdraw(m *manifest) error {
 	card := e.team.CardOf(m.owner)
 	err := e.store.setManifest(m)
 	if card == nil || m.Left && !card.Edition.After(m.edition()) {
-		e.team.Cluster.Forget(m.owner)
+		e.team.Cluster.Keeper.Forget(m.owner)
 	}
 	return err
 }

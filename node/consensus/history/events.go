@@ -105,7 +105,7 @@ func (g gossipEvents) publishRound(from identity.ID, path replog.Path, res *resu
 	const maxText = 64 // bytes; the asker has chosen these texts
 	g.publish(from, api.Event{
 		Kind:     api.EventGossip,
-		Member:   g.cluster.NameOrID(res.asker),
+		Member:   g.cluster.Membership().NameOrID(res.asker),
 		MemberID: string(res.asker),
 		Round:    reach.Printable(res.id, maxText),
 		Label:    reach.Printable(res.label, maxText),
@@ -114,7 +114,7 @@ func (g gossipEvents) publishRound(from identity.ID, path replog.Path, res *resu
 }
 
 func (g gossipEvents) publish(peer identity.ID, e api.Event) {
-	e.Peer = g.cluster.NameOrID(peer)
+	e.Peer = g.cluster.Membership().NameOrID(peer)
 	e.PeerID = string(peer)
 	g.events.Publish(e)
 }

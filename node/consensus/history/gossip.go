@@ -40,7 +40,7 @@ func Records(here bool) cluster.RecordsConfig {
 // spread appends a result to the replicated log. It returns false if the log's limit on rate or size keeps it out.
 func (r *Recent) spread(res *result) bool {
 	log := r.cluster.Records()
-	return log.Allow() && log.Append(r.cluster.Audience(), encodeResult(res)) == nil
+	return log.Allow() && log.Append(r.cluster.Membership().Audience(), encodeResult(res)) == nil
 }
 
 func encodeResult(res *result) []byte {

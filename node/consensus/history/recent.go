@@ -81,7 +81,7 @@ func (r *Recent) Record(asked *consensus.Round, answer *api.Consensus, status st
 	round := &ownRound{asked, answer, status}
 	round.publish(r.events)
 	if round.View.Away != nil || round.Options.NotJoined {
-		r.cluster.RedialOnRequest() // look for the offline members, so that they can vote on the next request
+		r.cluster.Dialer.RedialOnRequest() // look for the offline members, so that they can vote on the next request
 	}
 	var unshared *result
 	if round.answer != nil && !round.Options.Unlisted {

@@ -80,7 +80,7 @@ func (b *Board) standsIn(last *shownBoard, reply boardReply) bool {
 
 // isTeammate is false for a member that has left, and for all once this node is removed.
 func isTeammate(members *cluster.Cluster, id identity.ID) bool {
-	return members.IsKnownMember(id) && members.RemovedBy() == ""
+	return members.IsKnownMember(id) && members.Keeper.RemovedBy() == ""
 }
 
 // A lastBoard remembers a teammate's leaderboard, in memory and in lastBoardFile, for as long as its owner is in the team.

@@ -167,7 +167,7 @@ func (k *Scorekeeper) measure(ctx context.Context, v *team.View, m *team.Member)
 	}
 	latest := k.team.Refresh().Member(m.ID)
 	hasChanged := latest == nil || latest.Version != m.Version
-	counts := k.team.Cluster.IsTeammate(m.ID, k.team.Cluster.TeamTag()) && k.isActive()
+	counts := k.team.Cluster.IsTeammate(m.ID, k.team.Cluster.Membership().Tag()) && k.isActive()
 	if err != nil || hasChanged || !counts {
 		got = measurement{result: result{Reason: "it has not responded yet"}}
 		time.AfterFunc(retryDelay, func() { k.forgetFailure(m.ID) })

@@ -10,7 +10,9 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/machine"
 	"caucus/cluster/nearby"
+	"caucus/cluster/reach"
 	"caucus/cluster/session"
+	"caucus/cluster/socket"
 	"caucus/cluster/state"
 )
 
@@ -47,6 +49,10 @@ func (f Finder) IsForeign(link identity.Link) bool {
 
 func (f Finder) isOutdated(link identity.Link) bool { return IsOutdated(f.Folder, link) }
 
+func (f Finder) leadsAdminAway(token identity.Token) bool {
+	return readSaved(f.Folder).state.LeadsAdminAway(token)
+}
+
 // IsRejoining reports whether the node has members, and all links are those of their team. It then needs none of them.
 func (f Finder) IsRejoining(links []identity.Link) bool {
 	return HasMembers(f.Folder) && !slices.ContainsFunc(links, f.MayBringToken)
@@ -61,20 +67,6 @@ func (f Finder) MayBringToken(link identity.Link) bool {
 }
 
 func isAccepted(err error) bool { return err == nil || errors.Is(err, session.ErrSelf) }
-
-// Check is a dry run of joining. It returns nil if one of the links would let the node in. It ignores outdated ones.
-func (c *Cluster) Check(ctx context.Context, f Finder, links []identity.Link) []LinkError {
-	return f.check(ctx, c.sessions, ResponsiveFirst(ctx, f.Machine, links))
-}
-
-// CheckAddress reports whether teammates can open a session at a URL of this node.
-func (c *Cluster) CheckAddress(ctx context.Context, url string) error {
-	err := c.finder().checkJoin(ctx, c.sessions, identity.Link{URL: url, Discovered: true})
-	if isAccepted(err) {
-		return nil
-	}
-	return err
-}
 
 func (f Finder) check(ctx context.Context, sessions *session.Manager, links []identity.Link) (failures []LinkError) {
 	checkJoin := func(ctx context.Context, link identity.Link) error { return f.checkJoin(ctx, sessions, link) }
@@ -97,7 +89,7 @@ func (f Finder) check(ctx context.Context, sessions *session.Manager, links []id
 
 func (f Finder) checkJoin(ctx context.Context, sessions *session.Manager, link identity.Link) error {
 	return f.withTokens(link, func(with session.Credential) error {
-		conn, err := dial(ctx, f.Machine, link.URL, !link.Discovered)
+		conn, err := socket.Dial(ctx, f.Machine, link.URL, !link.Discovered)
 		if err != nil {
 			return err
 		}
@@ -114,7 +106,7 @@ func (f Finder) withTokens(link identity.Link, join func(session.Credential) err
 	var err error
 	switch newer := f.newerToken(); {
 	case f.IsForeign(link):
-		if leadsAdminAway(f.Folder, *link.Token) {
+		if f.leadsAdminAway(*link.Token) {
 			return ErrAdminStays
 		}
 		err = join(session.Credential{Token: *link.Token})
@@ -122,7 +114,7 @@ func (f Finder) withTokens(link identity.Link, join func(session.Credential) err
 		if number == 0 && !HasMembers(f.Folder) && !f.Machine.IsLocal(link.URL) {
 			return err
 		}
-	case newer != nil && !leadsAdminAway(f.Folder, *newer):
+	case newer != nil && !f.leadsAdminAway(*newer):
 		// Only a team that has gone further counts, so that an outdated file cannot undo a removal.
 		err = join(session.Credential{Token: *newer, MinNumber: number + 1})
 	default:
@@ -233,4 +225,31 @@ func (f Finder) redirect(ctx context.Context, link identity.Link, failure error)
 		url = f.findMember(ctx, *link.Token, nearby.Lookup(ctx, *link.Token))
 	}
 	return identity.Link{URL: url, Token: link.Token, Discovered: true}, url != ""
+}
+
+// findMember returns one of the URLs whose node proves that it has the token, or "". It joins nobody.
+func (f Finder) findMember(ctx context.Context, token identity.Token, urls []string) string {
+	sessions := session.New(session.Config{Folder: f.Folder})
+	defer sessions.Close()
+	ctx, cancel := context.WithTimeout(ctx, reach.Dialer().Timeout)
+	defer cancel()
+	found := make(chan string, len(urls))
+	for _, url := range urls { // all at once, since a firewall may drop the calls to some
+		go func() {
+			conn, err := socket.Dial(ctx, f.Machine, url, false)
+			if err == nil {
+				err = sessions.CheckJoin(ctx, conn, token)
+			}
+			if err != nil && !errors.Is(err, session.ErrFull) { // only a member can say that its team is full
+				url = ""
+			}
+			found <- url
+		}()
+	}
+	for range urls {
+		if url := <-found; url != "" {
+			return url
+		}
+	}
+	return ""
 }

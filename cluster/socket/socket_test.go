@@ -1,4 +1,4 @@
-package cluster
+package socket
 
 import (
 	"context"
@@ -12,7 +12,7 @@ import (
 )
 
 // "caucus leave" waits for the pending dials.
-func TestACancelledDialDoesNotWaitForANodeThatHangs(t *testing.T) {
+func TestCancelledDialDoesNotWaitForHangingNode(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	hanging := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		cancel()
@@ -20,7 +20,7 @@ func TestACancelledDialDoesNotWaitForANodeThatHangs(t *testing.T) {
 	}))
 	defer hanging.Close()
 	start := time.Now()
-	_, err := dial(ctx, machine.This(), hanging.URL, false)
+	_, err := Dial(ctx, machine.This(), hanging.URL, false)
 	if took := time.Since(start); err == nil || took >= session.HandshakeTimeout {
 		t.Errorf("got %v after %v", err, took)
 	}

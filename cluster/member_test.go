@@ -12,7 +12,7 @@ import (
 )
 
 func TestStaleModelVersionIsIgnored(t *testing.T) {
-	var k peerState
+	var k peer
 	for _, update := range []struct {
 		what          string
 		version, want uint32
@@ -31,17 +31,17 @@ func TestStaleModelVersionIsIgnored(t *testing.T) {
 	}
 }
 
-func clusterThatMetBo() *Cluster {
-	known := map[identity.ID]*peerState{"bo": {met: true}}
-	return &Cluster{sessions: &session.Manager{}, roster: roster{alive: map[identity.ID]Member{}, known: known}}
+func rosterThatMetBo() *Roster {
+	peers := map[identity.ID]*peer{"bo": {met: true}}
+	return &Roster{sessions: &session.Manager{}, alive: map[identity.ID]Member{}, peers: peers}
 }
 
 // Teammates can still gossip what a member said before its restart. A node that has just started must not believe them.
 func TestGossipFromBeforeRestartIsIgnored(t *testing.T) {
-	c := clusterThatMetBo()
+	c := rosterThatMetBo()
 	gossip := func(version int) func() {
 		meta := fmt.Appendf(nil, `{"version":%d}`, version)
-		return func() { delegate{c: c}.NotifyUpdate(&memberlist.Node{Name: "bo", Meta: meta}) }
+		return func() { delegate{roster: c}.NotifyUpdate(&memberlist.Node{Name: "bo", Meta: meta}) }
 	}
 	for _, step := range []struct {
 		what string
@@ -52,17 +52,17 @@ func TestGossipFromBeforeRestartIsIgnored(t *testing.T) {
 		{"its own word", func() { c.onMetadata("bo", []byte(`{"version":1234}`)) }, 1234},
 		{"gossip of its last start", gossip(5000), 1234},
 		{"gossip of a change", gossip(1235), 1235},
-		{"the end of its session", func() { c.onSessionEnd("bo") }, 1235},
+		{"the end of its session", func() { c.sessionEnded("bo") }, 1235},
 		{"gossip of its next start", gossip(9000), 9000},
 	} {
-		if step.do(); c.known["bo"].Version != step.want {
-			t.Errorf("after %s, the version is %d, want %d", step.what, c.known["bo"].Version, step.want)
+		if step.do(); c.peers["bo"].Version != step.want {
+			t.Errorf("after %s, the version is %d, want %d", step.what, c.peers["bo"].Version, step.want)
 		}
 	}
 }
 
 func TestStaleLabelsDigestIsIgnored(t *testing.T) {
-	var k peerState
+	var k peer
 	for _, update := range []struct {
 		what          string
 		version, turn uint32
@@ -79,10 +79,10 @@ func TestStaleLabelsDigestIsIgnored(t *testing.T) {
 }
 
 func TestLateGossipBringsBackNoOldURL(t *testing.T) {
-	c := clusterThatMetBo()
+	c := rosterThatMetBo()
 	c.onMetadata("bo", []byte(`{"version":1,"url":"https://bo.tunnel.test"}`))
-	delegate{c: c}.NotifyUpdate(&memberlist.Node{Name: "bo", Meta: []byte(`{"version":1,"url":"http://10.0.0.2:5001"}`)})
-	if url := c.known["bo"].URL; url != "https://bo.tunnel.test" {
+	delegate{roster: c}.NotifyUpdate(&memberlist.Node{Name: "bo", Meta: []byte(`{"version":1,"url":"http://10.0.0.2:5001"}`)})
+	if url := c.peers["bo"].URL; url != "https://bo.tunnel.test" {
 		t.Errorf("its URL is %s", url)
 	}
 }

@@ -19,7 +19,7 @@ func testRemoveOneOfTwoWithTheSameName(t *simulation.T) {
 	ana.sees("ana ben")
 	ben.sees("ana ana")
 	for _, n := range []*node{ana, ben} {
-		_, _, err := n.Remove(t.Context(), "ana", cluster.Keep{})
+		_, _, err := n.Remover.Remove(t.Context(), "ana", cluster.Keep{})
 		if err == nil || !strings.HasPrefix(err.Error(), `2 members are named "ana". Use the id of one: `) {
 			t.Fatal(err)
 		}
@@ -33,17 +33,17 @@ func testRemoveOneOfTwoWithTheSameName(t *simulation.T) {
 			}
 		}
 	}
-	_, _, err := ben.Remove(t.Context(), "ben", cluster.Keep{})
+	_, _, err := ben.Remover.Remove(t.Context(), "ben", cluster.Keep{})
 	if err == nil || !strings.Contains(err.Error(), "caucus leave") {
 		t.Error(err)
 	}
 	id := other.Self().ID
 	other.stop(other.Close)
 	ana.sees("ben")
-	if _, _, err = ana.Remove(t.Context(), "ana", cluster.Keep{}); !strings.Contains(fmt.Sprint(err), id.Short()+" (offline)") {
+	if _, _, err = ana.Remover.Remove(t.Context(), "ana", cluster.Keep{}); !strings.Contains(fmt.Sprint(err), id.Short()+" (offline)") {
 		t.Error(err)
 	}
-	removed, _, err := ana.Remove(t.Context(), id.Short(), cluster.Keep{})
+	removed, _, err := ana.Remover.Remove(t.Context(), id.Short(), cluster.Keep{})
 	if err != nil || removed.ID != id {
 		t.Error(removed, err)
 	}

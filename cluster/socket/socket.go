@@ -1,4 +1,6 @@
-package cluster
+// Package socket connects two nodes with a WebSocket, on which their session runs. It is one WebSocket, because tunnel
+// services carry only HTTP, and limit the number of requests.
+package socket
 
 import (
 	"cmp"
@@ -7,9 +9,7 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -19,83 +19,9 @@ import (
 	"caucus/cluster/session"
 )
 
-// ServeHTTP accepts sessions from other nodes. A session is one WebSocket, because tunnel services carry only HTTP and limit
-// the number of requests.
-func (c *Cluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	select {
-	case <-c.released:
-	case <-c.ctx.Done():
-	case <-r.Context().Done():
-		return
-	}
-	ws, err := new(websocket.Upgrader).Upgrade(w, r, nil)
-	if err != nil {
-		return // Upgrade has already sent an error response
-	}
-	address, _, _ := net.SplitHostPort(r.RemoteAddr)
-	own, _, _ := net.SplitHostPort(r.Context().Value(http.LocalAddrContextKey).(net.Addr).String())
-	if address == own || net.ParseIP(address).IsLoopback() {
-		address = "" // origin unknown: another node on this machine, or anyone behind a tunnel
-	}
-	v := pendingConn{newSocket(ws), address}
-	c.pending.enter(v)
-	defer c.pending.leave(v)
-	c.sessions.Accept(v.conn)
-}
-
-// pendingConns holds the connections that have not authenticated yet. If there are too many, the oldest is closed, so
-// nobody can lock out new members by holding connections open.
-type pendingConns struct {
-	mu  sync.Mutex
-	all []pendingConn
-}
-
-type pendingConn struct {
-	conn    net.Conn
-	address string // remote IP address; "" if unknown
-}
-
-const (
-	maxPending    = session.MaxSessions // all members may call at once
-	maxPerAddress = 8
-)
-
-func (vs *pendingConns) enter(v pendingConn) {
-	vs.mu.Lock()
-	defer vs.mu.Unlock()
-	vs.all = append(vs.all, v)
-	var same []pendingConn
-	for _, other := range vs.all {
-		if v.address != "" && other.address == v.address {
-			same = append(same, other)
-		}
-	}
-	candidates := vs.all
-	if len(same) > maxPerAddress {
-		candidates = same
-	} else if len(vs.all) <= maxPending {
-		return
-	}
-	oldest := candidates[0]
-	oldest.conn.Close()
-	vs.all = slices.DeleteFunc(vs.all, func(other pendingConn) bool { return other == oldest })
-}
-
-func (vs *pendingConns) leave(v pendingConn) {
-	vs.mu.Lock()
-	defer vs.mu.Unlock()
-	vs.all = slices.DeleteFunc(vs.all, func(other pendingConn) bool { return other == v })
-}
-
-func (c *Cluster) dial(ctx context.Context, url string) (net.Conn, error) {
-	c.mu.Lock()
-	isTyped := c.typed[url]
-	c.mu.Unlock()
-	return dial(ctx, c.config.Machine, url, isTyped)
-}
-
-// dial opens a WebSocket to /gossip of the node at url. Its errors are worded for users.
-func dial(ctx context.Context, m *machine.Machine, url string, isTyped bool) (net.Conn, error) {
+// Dial opens a WebSocket to /gossip of the node at url. isTyped says that the user has typed that URL. The errors are
+// worded for users.
+func Dial(ctx context.Context, m *machine.Machine, url string, isTyped bool) (net.Conn, error) {
 	// The URL may come from another member, so refuse addresses where no node can be, such as cloud metadata services.
 	connect := m.DialWith(reach.Dialer())
 	keepOpen := func() bool { return true }
