@@ -22,7 +22,7 @@ build: ## build bin/caucus for this machine
 	CGO_ENABLED=0 go build -tags nomsgpack -trimpath -ldflags "-s -w -X caucus.Repository=$$(python3 python/tools/binary.py 2>/dev/null)" -o bin/caucus ./cmd/caucus
 
 docs: ## generate the references of the CLI, the settings, the metrics and the Python API in docs/reference
-	go test ./internal/cli ./node/server -run Reference -update
+	go test ./cmd/caucus/cli ./node/server -run Reference -update
 	python3 python/tools/reference.py
 
 wheel: PLATFORMS = $(shell go env GOOS)/$(shell go env GOARCH)

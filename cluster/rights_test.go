@@ -15,7 +15,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/membership"
 	"caucus/cluster/state"
-	"caucus/internal/migrate"
+	"caucus/cmd/caucus/migrate"
 	"caucus/tests/simulation"
 )
 

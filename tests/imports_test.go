@@ -16,7 +16,7 @@ var layers = [][]string{
 	{"internal/advice", "internal/ballast", "internal/phrase"},
 	{"ml", "cluster"},
 	{"node/note"},
-	{"node/api", "internal/output"},
+	{"node/api", "node/output"},
 	{"node/input", "node/event", "node/queue"},
 	{"node/model/upstream/curl", "node/model/upstream/naming"},
 	{"node/model/upstream/wire"},
@@ -35,12 +35,12 @@ var layers = [][]string{
 	{"node/addon/*"},
 	{"node/export", "node/port", "node/status"},
 	{"node"},
-	{"internal/settings", "internal/terminal"},
-	{"internal/migrate"},
-	{"internal/agent", "internal/aggregate"},
-	{"internal/cli"},
+	{"cmd/caucus/settings", "cmd/caucus/terminal"},
+	{"cmd/caucus/migrate"},
+	{"cmd/caucus/agent", "cmd/caucus/aggregate"},
+	{"cmd/caucus/cli"},
 	{"cmd/caucus"},
-	{"bench", "tests", "node/nodetest"},
+	{"bench", "python", "tests", "node/nodetest"},
 }
 
 // layerOf returns the folder in layers to which a package belongs, or "".

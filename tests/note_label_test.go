@@ -12,8 +12,8 @@ import (
 
 // mayLabel lists the source files that write the label of a note, and why.
 var mayLabel = map[string]string{
-	"internal/terminal/notes.go": "it prints notes",
-	"ml/dataset/read.go":         "the label is part of an error's text, which every front end shows",
+	"cmd/caucus/terminal/notes.go": "it prints notes",
+	"ml/dataset/read.go":           "the label is part of an error's text, which every front end shows",
 }
 
 // hasLabel reports whether a string literal in a Go file has the label of a note.

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"caucus/internal/agent"
+	"caucus/cmd/caucus/agent"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 	"caucus/tests/simulation/laptop"

@@ -19,8 +19,8 @@ import (
 
 	"caucus/cluster/ledger"
 	"caucus/cluster/state"
-	"caucus/internal/migrate"
-	"caucus/internal/settings"
+	"caucus/cmd/caucus/migrate"
+	"caucus/cmd/caucus/settings"
 	"caucus/ml"
 	"caucus/ml/images"
 	"caucus/ml/train"

@@ -17,16 +17,16 @@ var directWrites = map[string]*regexp.Regexp{
 
 // mayWrite lists the source files with such calls, and what they write.
 var mayWrite = map[string]string{
-	"internal/output/output.go":              "all files that users name",
+	"node/output/output.go":                  "all files that users name",
 	"node/addon/batch/journal.go":            "a journal beside the predictions, never over another file",
-	"internal/agent/token.go":                "a new --token-file, never over another file",
+	"cmd/caucus/agent/token.go":              "a new --token-file, never over another file",
 	"cluster/state/replace.go":               "the atomic write itself",
 	"python/caucus/_pool.py":                 "a loaded model, in a new temporary folder",
 	"cluster/machine/machine.go":             "state",
-	"internal/cli/probe.go":                  "state",
-	"internal/migrate/upload_encodings.go":   "state",
-	"internal/settings/record.go":            "state",
-	"internal/output/checksums.go":           "state",
+	"cmd/caucus/cli/probe.go":                "state",
+	"cmd/caucus/migrate/upload_encodings.go": "state",
+	"cmd/caucus/settings/record.go":          "state",
+	"node/output/checksums.go":               "state",
 	"node/api/running.go":                    "state",
 	"node/addon/hiddentest/split/handout.go": "state",
 	"node/addon/hiddentest/board/store.go":   "state",

@@ -1,6 +1,6 @@
 // Command caucus runs and queries the nodes of a peer-to-peer ensemble.
 package main
 
-import "caucus/internal/cli"
+import "caucus/cmd/caucus/cli"
 
 func main() { cli.Main() }

@@ -1,4 +1,4 @@
-"""Runs the program caucus as a child, which ends with this Python (see internal/agent/child.go)."""
+"""Runs the program caucus as a child, which ends with this Python (see cmd/caucus/agent/child.go)."""
 
 import contextlib
 import functools

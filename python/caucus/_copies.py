@@ -101,7 +101,7 @@ def tell_holders(holders: list[str]) -> None:
 
 
 def write_export(path: Path, content: bytes, inputs: list[str]) -> None:
-    """Write a file through the binary, which decides what may be replaced (see internal/cli/save.go)."""
+    """Write a file through the binary, which decides what may be replaced (see cmd/caucus/cli/save.go)."""
     command = [program(), "save-export", str(path.absolute()), *inputs]
     no_window = getattr(subprocess, "CREATE_NO_WINDOW", 0)
     done = subprocess.run(command, input=content, capture_output=True, creationflags=no_window)

@@ -16,7 +16,7 @@ from ._node import Node
 
 # A worker of Dask or Spark unpickles its estimators for each task, and then drops them. So many of their nodes stay.
 MAX_KEPT = 4
-TEMPORARY_MARKER = "remove-this-folder-at-exit"  # see internal/agent/child.go
+TEMPORARY_MARKER = "remove-this-folder-at-exit"  # see cmd/caucus/agent/child.go
 
 
 class Process:

@@ -1,4 +1,4 @@
-"""Converts keyword arguments to settings of a node, and back. See internal/settings."""
+"""Converts keyword arguments to settings of a node, and back. See cmd/caucus/settings."""
 
 import csv
 import os

@@ -7,7 +7,7 @@ from typing import Any
 from ._advice import CONTROL
 
 # An older node would silently ignore options that it does not know, even those that keep a row private.
-# internal/cli/node_version.go has the same minimum.
+# cmd/caucus/cli/node_version.go has the same minimum.
 MIN_VERSION = "0.12.0"
 
 

@@ -1,4 +1,4 @@
-"""No dropped column and no hidden row leaves a notebook. internal/agent/policy_test.go has the other sources."""
+"""No dropped column and no hidden row leaves a notebook. cmd/caucus/agent/policy_test.go has the other sources."""
 
 import base64
 import binascii

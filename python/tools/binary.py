@@ -80,7 +80,7 @@ def build(platform: str, folder: pathlib.Path, version: str) -> pathlib.Path:
     """Build the binary for a platform such as linux/amd64. The version names the commit, also in an sdist."""
     system, processor = platform.split("/")
     program = folder.absolute() / ("caucus.exe" if system == "windows" else "caucus")
-    known = f"-X caucus/internal/cli.commit={version.partition('+')[2]} -X caucus.Repository={repository()}"
+    known = f"-X caucus/cmd/caucus/cli.commit={version.partition('+')[2]} -X caucus.Repository={repository()}"
     if downloads():
         known += f" -X caucus.Wheels={downloads()}wheels.txt"
     flags = ["-buildvcs=false", "-tags=nomsgpack", "-trimpath", f"-ldflags=-s -w {known}"]

@@ -21,12 +21,12 @@ import (
 	"slices"
 	"strings"
 
-	"caucus/internal/output"
 	"caucus/ml"
 	"caucus/ml/tablefile"
 	"caucus/node/addon/batch/submission"
 	"caucus/node/api"
 	"caucus/node/note"
+	"caucus/node/output"
 )
 
 // A File describes a batch prediction: the input file, and how to write the output.

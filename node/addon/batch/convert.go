@@ -9,10 +9,10 @@ import (
 	"slices"
 	"strconv"
 
-	"caucus/internal/output"
 	"caucus/ml"
 	"caucus/node/addon/batch/submission"
 	"caucus/node/note"
+	"caucus/node/output"
 )
 
 // A converter turns a complete CSV output into a workbook or a Parquet file.

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"caucus/cluster/state"
-	"caucus/internal/output"
 	"caucus/node/note"
+	"caucus/node/output"
 )
 
 const notMadeFrom = "%s was not made from %s, or was made with another --like: choose another name"

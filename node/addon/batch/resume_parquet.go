@@ -6,10 +6,10 @@ import (
 	"os"
 	"strconv"
 
-	"caucus/internal/output"
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/ml/tablefile"
+	"caucus/node/output"
 )
 
 // countFinished returns the number of rows in a finished Parquet output. It fails unless they are those of the input.

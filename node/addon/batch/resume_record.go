@@ -9,9 +9,9 @@ import (
 	"os"
 	"slices"
 
-	"caucus/internal/output"
 	"caucus/node/api"
 	"caucus/node/api/shell"
+	"caucus/node/output"
 )
 
 // errOtherRun refuses an output that was predicted with other flags or models.

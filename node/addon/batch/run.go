@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 
-	"caucus/internal/output"
 	"caucus/ml"
 	"caucus/node/note"
+	"caucus/node/output"
 )
 
 // A run is a job whose output is a file or standard output, with what comes before and after the loop.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
-	"caucus/internal/output"
 	"caucus/node/note"
+	"caucus/node/output"
 )
 
 // A format is a file format of the output. All are written as CSV first.

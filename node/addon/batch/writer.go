@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"caucus/internal/output"
 	"caucus/node/api"
+	"caucus/node/output"
 )
 
 const utf8BOM = "\ufeff"

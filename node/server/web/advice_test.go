@@ -29,8 +29,8 @@ var (
 	// terminalOnly matches "FILE: TEXT" if the page never shows that text. It belongs to a command, or to a setting that
 	// only a command line has.
 	terminalOnly = regexp.MustCompile(strings.Join([]string{
-		`^internal/(cli/|terminal/\w+\.go|agent/resume/|agent/(config|screen|loader/upstream|demo|export)\w*\.go)`,
-		`^internal/settings/service\.go`,
+		`^cmd/caucus/(cli/|terminal/\w+\.go|agent/resume/|agent/(config|screen|loader/upstream|demo|export)\w*\.go)`,
+		`^cmd/caucus/settings/service\.go`,
 		`^node/(addon/(batch|pack)/|model/(upstream|llm)/|names/|config\.go|listen\.go|seeds\.go)`,
 		`^ml/onnx/`,
 		`^node/model/lentpredictions/`,

@@ -19,10 +19,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"caucus"
-	"caucus/internal/agent"
-	"caucus/internal/cli/flags"
-	"caucus/internal/settings"
-	"caucus/internal/terminal"
+	"caucus/cmd/caucus/agent"
+	"caucus/cmd/caucus/cli/flags"
+	"caucus/cmd/caucus/settings"
+	"caucus/cmd/caucus/terminal"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 )

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"caucus/internal/agent"
+	"caucus/cmd/caucus/agent"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/tests/simulation"

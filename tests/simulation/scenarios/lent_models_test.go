@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"caucus/cluster/state"
-	stored "caucus/internal/settings"
+	stored "caucus/cmd/caucus/settings"
 	"caucus/node/api"
 	"caucus/node/vote"
 	"caucus/tests/simulation/laptop"

@@ -9,7 +9,7 @@ import (
 	"maps"
 	"slices"
 
-	"caucus/internal/agent"
+	"caucus/cmd/caucus/agent"
 	"caucus/tests/simulation"
 )
 
