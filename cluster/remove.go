@@ -106,6 +106,13 @@ func (r *Remover) Keepable() []Member {
 	return membersOf(entitled)
 }
 
+// LockedOut returns the members that this node still lists, but knows to lack a right to the token. No removal keeps
+// them. A teammate may have invited one again, but this node cannot tell that from a lie.
+func (r *Remover) LockedOut() []Member {
+	lockedOut := r.keeper.rights().LockedOut
+	return slices.DeleteFunc(r.roster.all(), func(m Member) bool { return !slices.Contains(lockedOut, m.ID) })
+}
+
 // MetByOthers returns the further members that the removal of a member can keep: those that only teammates have met.
 func (r *Remover) MetByOthers(ctx context.Context, nameOrID string) []Member {
 	removed, err := r.find(nameOrID)

@@ -181,7 +181,8 @@ type Removed struct {
 	Invitation  string   `json:"invitation" description:"the new arguments of caucus serve with which teammates join"`
 	Note        string   `json:"note,omitempty" description:"set if the member's model still votes here, because it was loaded with --with"`
 
-	Kept []string `json:"kept,omitempty" description:"offline members that get the new token when they return"`
+	Kept      []string `json:"kept,omitempty" description:"offline members that get the new token when they return"`
+	LockedOut []string `json:"locked_out,omitempty" description:"members that were locked out before, as far as this node knows; one that a teammate has invited again needs the new join link"`
 
 	Incompatible []string `json:"incompatible,omitempty" description:"members with another protocol: until the versions fit, they may still serve the removed member, and cannot take the new token"`
 }

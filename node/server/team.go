@@ -63,6 +63,7 @@ func (s *Server) remove(c *gin.Context) (any, error) {
 			return nil, fmt.Errorf("%s votes from a model file. %w", m.Name, advice.RemoveModelFile)
 		}
 	}
+	lockedOut := s.Team.Cluster.Remover.LockedOut()
 	removed, unconfirmed, err := s.Team.Cluster.Remover.Remove(c.Request.Context(), c.Param("name"), keepOf(options))
 	if _, isDisk := errors.AsType[syscall.Errno](err); isDisk {
 		const text = "%s is removed, but a restart would undo that on this node until its disk has space: %w"
@@ -79,6 +80,11 @@ func (s *Server) remove(c *gin.Context) (any, error) {
 	s.forget(string(removed.ID))
 	s.Team.Refresh()
 	reply := api.Removed{Name: removed.Name, Unconfirmed: unconfirmed, Invitation: s.Members(c.Request.Context()).Invitation}
+	for _, m := range lockedOut {
+		if m.ID != removed.ID && !s.Team.Cluster.Keeper.IsOnThisSide(m.ID) { // a removal can lift a bar
+			reply.LockedOut = append(reply.LockedOut, m.Name)
+		}
+	}
 	for _, m := range s.Team.Cluster.Incompatible() {
 		reply.Incompatible = append(reply.Incompatible, m.Name)
 	}

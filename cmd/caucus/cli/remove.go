@@ -56,6 +56,10 @@ func showRemoved(r api.Removed) {
 	if len(r.Unconfirmed) > 0 {
 		fmt.Printf("\nSend it to those who were not reached: %s\n", clean(strings.Join(r.Unconfirmed, ", ")))
 	}
+	if len(r.LockedOut) > 0 {
+		const text = "\nThese stay locked out: %s. If a teammate has invited one of them again, send it the new link.\n"
+		fmt.Printf(text, clean(strings.Join(r.LockedOut, ", ")))
+	}
 	if len(r.Incompatible) > 0 {
 		fmt.Printf("\n%s\n", outOfReach(r.Incompatible, r.Name))
 	}

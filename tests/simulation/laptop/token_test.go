@@ -350,7 +350,36 @@ func TestRemovalNamesNoLockedOutMemberAsUnconfirmed(t *testing.T) {
 		if err != nil || !slices.Equal(reply.Unconfirmed, []string{"ed"}) {
 			t.Errorf("got %q, %v", reply.Unconfirmed, err)
 		}
+		if !slices.Equal(reply.LockedOut, []string{"bo"}) {
+			t.Errorf("locked out: %q", reply.LockedOut)
+		}
 	})
+}
+
+// bo has last seen dee with an old token, and cannot tell ana's word for her from a lie.
+func TestRemovalNamesMemberThatWasInvitedAgainUnseen(t *testing.T) {
+	for _, keepsOffline := range []bool{false, true} {
+		simulation.RunCase(t, fmt.Sprint("keep offline: ", keepsOffline), func(t *simulation.T) {
+			team := newTeam(t, "ana", "bo", "cy", "dee", "eve")
+			ana, bo, dee := team[0], team[1], team[3]
+			dee.Stop()
+			mustRemove(t, ana, "cy")
+			bo.Stop()
+			mustServe(t, dee, "--join", membersOf(t, ana).JoinLink)
+			dee.Stop()
+			resume(t, bo)
+			time.Sleep(time.Minute)
+
+			reply, err := bo.API().RemoveWith(t.Context(), "eve", api.RemoveOptions{KeepOffline: keepsOffline})
+			if err != nil || !slices.Equal(reply.LockedOut, []string{"dee"}) {
+				t.Fatalf("got %+v, %v", reply, err)
+			}
+			mustServe(t, dee, "--join", membersOf(t, bo).JoinLink)
+			if reply, err := bo.API().Remove(t.Context(), "ana"); err != nil || reply.LockedOut != nil {
+				t.Errorf("after dee has joined again: %+v, %v", reply, err)
+			}
+		})
+	}
 }
 
 func TestLockedOutMemberReadsNoLaterRemoval(t *testing.T) {

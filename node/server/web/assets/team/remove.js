@@ -9,7 +9,8 @@ import { everybody } from "./roster.js";
 /**
  * @typedef {import("../store/types.js").MemberKey} MemberKey
  * @typedef {{keep_offline: boolean, shown: MemberKey[]}} RemoveOptions
- * @typedef {{name: string, unconfirmed?: string[], kept?: string[], incompatible?: string[], note?: string}} Removed
+ * @typedef {{name: string, unconfirmed?: string[], kept?: string[], locked_out?: string[], incompatible?: string[],
+ *   note?: string}} Removed
  */
 
 /**
@@ -43,11 +44,12 @@ async function confirmRemoval(member, offline, incompatible) {
 }
 
 /** @param {Removed} reply */
-function describeRemoval({ name, unconfirmed, kept, incompatible, note }) {
+function describeRemoval({ name, unconfirmed, kept, locked_out: lockedOut, incompatible, note }) {
   let text = `${name} is removed.`;
   if (note) text += ` ${note}`;
   if (kept?.length) text += ` ${kept.join(", ")} will get the new join link automatically.`;
   if (unconfirmed?.length) text += ` Send the new join link to ${unconfirmed.join(", ")}: they did not get it.`;
+  if (lockedOut?.length) text += ` These stay locked out: ${lockedOut.join(", ")}. If a teammate has invited one of them again, send it the new link.`;
   if (incompatible?.length) text += ` ${outOfReach(incompatible, name)}`;
   return text;
 }
