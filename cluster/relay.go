@@ -31,6 +31,16 @@ func (c *Cluster) SoleRelay() (relay Member, ok bool) {
 	return relay, len(c.others(isBehindRelay)) > 0
 }
 
+// SoleRelayNamed returns the SoleRelay, if that is the other member with this name or ID.
+func (c *Cluster) SoleRelayNamed(nameOrID string) (relay Member, ok bool) {
+	relay, ok = c.SoleRelay()
+	if !ok {
+		return Member{}, false
+	}
+	named, err := c.Remover.find(nameOrID)
+	return relay, err == nil && named.ID == relay.ID
+}
+
 // LostRelay returns an offline member through whose tunnel this node has last reached others, and the names of those
 // who are still out of reach. They may well be running. It returns no names if there is no such member.
 func (r *Roster) LostRelay() (relay Member, cutOff []string) {

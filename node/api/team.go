@@ -49,6 +49,8 @@ type Members struct {
 
 	Keepable []MemberKey `json:"keepable,omitempty" description:"the offline members that a removal with keep_offline keeps"`
 
+	RemovalWarning string `json:"removal_warning,omitempty" description:"with removing: set if that member is the team's only relay"`
+
 	TeamTask    *TeamTask `json:"team_task,omitempty" description:"what teammates predict, if this node is trained on Iris and they are not"`
 	MembersOnly bool      `json:"members_only,omitempty" description:"this node or a teammate gives no vote to clients without the password"`
 
@@ -180,6 +182,8 @@ type Removed struct {
 	Unconfirmed []string `json:"unconfirmed" description:"members that did not confirm; after a removal, they need the new join link"`
 	Invitation  string   `json:"invitation" description:"the new arguments of caucus serve with which teammates join"`
 	Note        string   `json:"note,omitempty" description:"set if the member's model still votes here, because it was loaded with --with"`
+
+	Warning string `json:"warning,omitempty" description:"set if the member was the team's only relay"`
 
 	Kept      []string `json:"kept,omitempty" description:"offline members that get the new token when they return"`
 	LockedOut []string `json:"locked_out,omitempty" description:"members that were locked out before, as far as this node knows; one that a teammate has invited again needs the new join link"`

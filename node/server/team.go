@@ -35,8 +35,20 @@ func (s *Server) members(c *gin.Context) (any, error) {
 		for _, m := range s.Team.Cluster.Remover.MetByOthers(c.Request.Context(), name) {
 			reply.Keepable = append(reply.Keepable, api.MemberKey{ID: string(m.ID), Name: m.Name})
 		}
+		reply.RemovalWarning = s.removalWarning(name)
 	}
 	return reply, nil
+}
+
+// removalWarning returns a warning if the removal of a member would cut others off, or "".
+func (s *Server) removalWarning(nameOrID string) string {
+	relay, ok := s.Team.Cluster.SoleRelayNamed(nameOrID)
+	if !ok {
+		return ""
+	}
+	const text = "Without the tunnel of %s, members in other networks cannot reach this node. " +
+		"They need a join link with another tunnel."
+	return fmt.Sprintf(text, relay.Name)
 }
 
 func keepOf(options api.RemoveOptions) cluster.Keep {
@@ -63,6 +75,7 @@ func (s *Server) remove(c *gin.Context) (any, error) {
 			return nil, fmt.Errorf("%s votes from a model file. %w", m.Name, advice.RemoveModelFile)
 		}
 	}
+	warning := s.removalWarning(c.Param("name"))
 	lockedOut := s.Team.Cluster.Remover.LockedOut()
 	removed, unconfirmed, err := s.Team.Cluster.Remover.Remove(c.Request.Context(), c.Param("name"), keepOf(options))
 	if _, isDisk := errors.AsType[syscall.Errno](err); isDisk {
@@ -79,7 +92,8 @@ func (s *Server) remove(c *gin.Context) (any, error) {
 	}
 	s.forget(string(removed.ID))
 	s.Team.Refresh()
-	reply := api.Removed{Name: removed.Name, Unconfirmed: unconfirmed, Invitation: s.Members(c.Request.Context()).Invitation}
+	invitation := s.Members(c.Request.Context()).Invitation
+	reply := api.Removed{Name: removed.Name, Unconfirmed: unconfirmed, Invitation: invitation, Warning: warning}
 	for _, m := range lockedOut {
 		if m.ID != removed.ID && !s.Team.Cluster.Keeper.IsOnThisSide(m.ID) { // a removal can lift a bar
 			reply.LockedOut = append(reply.LockedOut, m.Name)

@@ -40,6 +40,9 @@ func confirmRemoval(ctx context.Context, c *api.Client, nameOrID string, options
 	if incompatible != nil {
 		fmt.Fprintln(os.Stderr, outOfReach(incompatible, nameOrID))
 	}
+	if team.RemovalWarning != "" {
+		fmt.Fprintln(os.Stderr, clean(team.RemovalWarning))
+	}
 	defer exitOnInterrupt(ctx)()
 	input := bufio.NewReader(os.Stdin)
 	options.Shown = append([]api.MemberKey{}, team.Keepable...)

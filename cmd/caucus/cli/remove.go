@@ -60,6 +60,9 @@ func showRemoved(r api.Removed) {
 		const text = "\nThese stay locked out: %s. If a teammate has invited one of them again, send it the new link.\n"
 		fmt.Printf(text, clean(strings.Join(r.LockedOut, ", ")))
 	}
+	if r.Warning != "" {
+		fmt.Printf("\n%s\n", clean(r.Warning))
+	}
 	if len(r.Incompatible) > 0 {
 		fmt.Printf("\n%s\n", outOfReach(r.Incompatible, r.Name))
 	}

@@ -102,6 +102,35 @@ func TestEachMemberIsToldOfASoleRelayUntilASecondTunnelOpens(t *testing.T) {
 	})
 }
 
+func TestRemovalWarnsOnlyOfTheSoleRelay(t *testing.T) {
+	const warning = "Without the tunnel of ana"
+	for _, test := range []struct {
+		name, removed   string
+		hasSecondTunnel bool
+		isWarned        bool
+	}{
+		{name: "the only relay", removed: "ana", isWarned: true},
+		{name: "a member behind it", removed: "cy"},
+		{name: "one of two relays", removed: "ana", hasSecondTunnel: true},
+	} {
+		simulation.RunCase(t, test.name, func(t *simulation.T) {
+			h := newHomes(t, "bo", "cy", "di")
+			if test.hasSecondTunnel {
+				h.openTunnel(h.members[3])
+			}
+			bo := h.members[1].API()
+			before, err := bo.MembersBeforeRemoving(t.Context(), test.removed)
+			if err != nil || strings.HasPrefix(before.RemovalWarning, warning) != test.isWarned {
+				t.Errorf("before: %q, %v", before.RemovalWarning, err)
+			}
+			after, err := bo.Remove(t.Context(), test.removed)
+			if err != nil || after.Warning != before.RemovalWarning {
+				t.Errorf("after: %q, %v", after.Warning, err)
+			}
+		})
+	}
+}
+
 func TestATeamThatNeedsNoSecondTunnelGetsNoRelayNote(t *testing.T) {
 	for name, start := range map[string]func(*simulation.T) []*laptop.Laptop{
 		"one network": func(t *simulation.T) []*laptop.Laptop { return newTeam(t, "ana", "bo", "cy") },

@@ -142,6 +142,7 @@
  * @property {string[]} [admin_notes]
  * @property {{time: string, text: string, refused?: boolean}[]} [removals]
  * @property {MemberKey[]} [keepable]
+ * @property {string} [removal_warning]
  * @property {{text: string}[]} [differences]
  * @property {string} [join_problem]
  * @property {string} [leave_note]

@@ -10,7 +10,7 @@ import { everybody } from "./roster.js";
  * @typedef {import("../store/types.js").MemberKey} MemberKey
  * @typedef {{keep_offline: boolean, shown: MemberKey[]}} RemoveOptions
  * @typedef {{name: string, unconfirmed?: string[], kept?: string[], locked_out?: string[], incompatible?: string[],
- *   note?: string}} Removed
+ *   note?: string, warning?: string}} Removed
  */
 
 /**
@@ -25,15 +25,15 @@ const outOfReach = (names, removed) => `The removal does not reach members with 
  * confirmRemoval returns the chosen options, or null after Cancel or Escape.
  * @param {MemberKey} member
  * @param {MemberKey[]} offline
- * @param {string[]} incompatible
+ * @param {string} warning
  * @returns {Promise<RemoveOptions | null>}
  */
-async function confirmRemoval(member, offline, incompatible) {
+async function confirmRemoval(member, offline, warning) {
   const keep = el("input", { id: "keep-offline", type: "checkbox" });
   const keys = offline.map(({ id, name }) => `${name} (${id.slice(0, 4)})`).join(", ");
   const isAgreed = await agrees({
     title: `Remove ${member.name}?`,
-    text: `It can come back only with a new join link.\n${incompatible.length ? outOfReach(incompatible, member.name) : ""}`,
+    text: `It can come back only with a new join link.\n${warning}`,
     yes: "Remove",
     more: offline.length > 0 && [
       el("label", null, keep, ` Keep the offline members: ${keys}`),
@@ -44,12 +44,13 @@ async function confirmRemoval(member, offline, incompatible) {
 }
 
 /** @param {Removed} reply */
-function describeRemoval({ name, unconfirmed, kept, locked_out: lockedOut, incompatible, note }) {
+function describeRemoval({ name, unconfirmed, kept, locked_out: lockedOut, incompatible, note, warning }) {
   let text = `${name} is removed.`;
   if (note) text += ` ${note}`;
   if (kept?.length) text += ` ${kept.join(", ")} will get the new join link automatically.`;
   if (unconfirmed?.length) text += ` Send the new join link to ${unconfirmed.join(", ")}: they did not get it.`;
   if (lockedOut?.length) text += ` These stay locked out: ${lockedOut.join(", ")}. If a teammate has invited one of them again, send it the new link.`;
+  if (warning) text += ` ${warning}`;
   if (incompatible?.length) text += ` ${outOfReach(incompatible, name)}`;
   return text;
 }
@@ -61,7 +62,9 @@ export async function remove(member) {
     /** @type {import("../store/types.js").Team} */
     const team = await call(`/members?removing=${encodeURIComponent(member.id)}`);
     const incompatible = everybody(team).filter((m) => m.incompatible && m.id !== member.id).map((m) => m.name);
-    const options = await confirmRemoval(member, (team.keepable ?? []).filter(({ id }) => id !== member.id), incompatible);
+    const warnings = [incompatible.length > 0 && outOfReach(incompatible, member.name), team.removal_warning];
+    const offline = (team.keepable ?? []).filter(({ id }) => id !== member.id);
+    const options = await confirmRemoval(member, offline, warnings.filter(Boolean).join("\n"));
     if (!options) return;
     const text = describeRemoval(await call(`/members/${encodeURIComponent(member.id)}/remove`, options));
     showDone({ place, text, focus: place, holds: () => !store.team?.members.some((m) => m.id === member.id && !m.from_file) });
