@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"caucus/bench/goal"
+	"caucus/internal/must"
 	testprogram "caucus/tests/program"
 )
 
@@ -31,9 +32,7 @@ var demoModels = []string{"knn", "randforest", "svm"}
 func build(t *testing.T) string {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	program := filepath.Join(t.TempDir(), "caucus")
-	if err := testprogram.Build(".", program); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, testprogram.Build(".", program))
 	return program
 }
 
@@ -56,9 +55,7 @@ func TestStart(t *testing.T) {
 // buildRelease is like build, for the previous release.
 func buildRelease(t *testing.T) string {
 	program := filepath.Join(t.TempDir(), testprogram.Previous)
-	if err := testprogram.BuildRelease(program); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, testprogram.BuildRelease(program))
 	return program
 }
 
@@ -85,9 +82,7 @@ func serve(t *testing.T, program string, args []string) (string, *exec.Cmd) {
 	if err == nil {
 		err = cmd.Start()
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	t.Cleanup(func() {
 		cmd.Process.Signal(syscall.SIGTERM)
 		cmd.Wait()

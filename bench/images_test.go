@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"caucus/bench/goal"
+	"caucus/internal/must"
 )
 
 // TestPictures learns from 2,000 photos, in turn with Pillow and scikit-learn, and then looks at the memory for large
@@ -76,9 +77,7 @@ func copies(t *testing.T, photo string, n int) string {
 	folder := t.TempDir()
 	for i := range n {
 		label := filepath.Join(folder, fmt.Sprint(i%2))
-		if err := cmp.Or(os.MkdirAll(label, 0o700), os.Link(photo, filepath.Join(label, fmt.Sprint(i, ".jpg")))); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, cmp.Or(os.MkdirAll(label, 0o700), os.Link(photo, filepath.Join(label, fmt.Sprint(i, ".jpg")))))
 	}
 	return folder
 }

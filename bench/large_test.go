@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"caucus/bench/goal"
+	"caucus/internal/must"
 )
 
 // TestLargeFile has three members with auto answer 300,000 rows, in turn with the same models in pandas and
@@ -97,9 +98,7 @@ func output(t *testing.T, program string, args ...string) string {
 // tenTimes writes a table with each row ten times. It holds no file in memory: a child would count that as its own.
 func tenTimes(t *testing.T, path string) string {
 	out, err := os.Create(filepath.Join(t.TempDir(), "ten.csv"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer out.Close()
 	for i := range 10 {
 		rows := open(t, path)
@@ -122,9 +121,7 @@ func countLines(t *testing.T, path string) (n int) {
 
 func open(t *testing.T, path string) *bufio.Reader {
 	file, err := os.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	t.Cleanup(func() { file.Close() })
 	return bufio.NewReader(file)
 }

@@ -3,7 +3,6 @@
 package bench
 
 import (
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -14,6 +13,7 @@ import (
 	"github.com/parquet-go/parquet-go"
 
 	"caucus/bench/goal"
+	"caucus/internal/must"
 )
 
 // TestStreamedParquet scores one and ten million rows of 20 features, from Parquet to Parquet. The model is linear, so
@@ -55,9 +55,7 @@ func randomParquet(t *testing.T, rows int, hasTarget bool) string {
 		columns["y"] = parquet.Leaf(parquet.BooleanType)
 	}
 	file, err := os.Create(filepath.Join(t.TempDir(), "rows.parquet"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	schema := parquet.NewSchema("rows", columns)
 	w := parquet.NewWriter(file, schema, parquet.MaxRowsPerRowGroup(100_000), parquet.Compression(&parquet.Snappy))
 	random := rand.New(rand.NewPCG(1, 2))
@@ -77,17 +75,13 @@ func randomParquet(t *testing.T, rows int, hasTarget bool) string {
 			t.Fatal(err)
 		}
 	}
-	if err := errors.Join(w.Close(), file.Close()); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, w.Close(), file.Close())
 	return file.Name()
 }
 
 func countParquetRows(t *testing.T, path string) int {
 	file, err := os.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer file.Close()
 	return int(parquet.NewGenericReader[any](file).NumRows())
 }

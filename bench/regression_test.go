@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"caucus/bench/goal"
+	"caucus/internal/must"
 )
 
 // costs are named measurements, such as time and memory. Less is better.
@@ -76,9 +77,7 @@ func requests(t *testing.T, program string) func() costs {
 
 func batch(t *testing.T, program string) func() costs {
 	lines, file := gems(100_000), filepath.Join(t.TempDir(), "new.csv")
-	if err := os.WriteFile(file, []byte(strings.Join(lines, "\n")), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, file, strings.Join(lines, "\n"))
 	urls, nodes := serveTeam(t, program, func(i int) []string { return []string{writePart(t, lines, i), "--model", "boost"} })
 	waitForAll(t, urls[0]+gemRequest)
 	state := os.Getenv("CAUCUS_STATE_DIR")
@@ -96,9 +95,7 @@ func batch(t *testing.T, program string) func() costs {
 
 func training(t *testing.T, program string) func() costs {
 	file := filepath.Join(t.TempDir(), "rows.csv")
-	if err := writeRows(file, 10_000); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, writeRows(file, 10_000))
 	return func() costs {
 		_, cpu, _ := timed(t, program, "train", "--model", "auto", "--data", file)
 		return costs{"training auto on 10,000 rows: CPU time": cpu}

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"caucus/bench/goal"
+	"caucus/internal/must"
 	"caucus/ml/train"
 )
 
@@ -27,9 +28,7 @@ func TestRowsSpeed(t *testing.T) {
 // TestRowsMemory measures how much memory it takes to learn from a large file.
 func TestRowsMemory(t *testing.T) {
 	program, data := build(t), filepath.Join(t.TempDir(), "million.csv")
-	if err := writeRows(data, 1_000_000); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, writeRows(data, 1_000_000))
 	for _, kind := range train.Kinds() {
 		cmd := exec.Command(program, "train", "--model", kind, "--data", data)
 		if out, err := cmd.CombinedOutput(); err != nil {

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"caucus/bench/goal"
+	"caucus/internal/must"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 	"caucus/tests/simulation/laptop"
@@ -44,9 +45,7 @@ func gems(rows int) []string {
 func writePart(t *testing.T, lines []string, member int) string {
 	path := filepath.Join(t.TempDir(), "gems.csv")
 	part := slices.Concat(lines[:1], lines[1+1000*member:][:1000])
-	if err := os.WriteFile(path, []byte(strings.Join(part, "\n")), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, path, strings.Join(part, "\n"))
 	return path
 }
 
@@ -56,9 +55,7 @@ func TestFrozenMember(t *testing.T) {
 	urls, nodes := serveTeam(t, program, func(i int) []string { return []string{writePart(t, lines, i), "--model", "tree"} })
 	waitForAll(t, urls[0]+gemRequest)
 	last := nodes[2].Process
-	if err := last.Signal(syscall.SIGSTOP); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, last.Signal(syscall.SIGSTOP))
 	defer last.Signal(syscall.SIGCONT)
 	if _, err := syscall.Wait4(last.Pid, nil, syscall.WUNTRACED, nil); err != nil { // its threads take a moment to stop
 		t.Fatal(err)
@@ -117,14 +114,10 @@ func startLaptops(t *simulation.T, lines []string) (first *laptop.Laptop) {
 			first = l
 		} else {
 			team, err := first.API().Members(t.Context())
-			if err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, err)
 			args = append(args, "--join", team.JoinLink)
 		}
-		if err := l.Serve(args...); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, l.Serve(args...))
 	}
 	time.Sleep(time.Minute) // simulated: the members evaluate each other
 	return first

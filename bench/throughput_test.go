@@ -9,13 +9,13 @@ import (
 	"io"
 	"math/rand/v2"
 	"net/http"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"caucus/bench/goal"
+	"caucus/internal/must"
 	testprogram "caucus/tests/program"
 )
 
@@ -125,9 +125,7 @@ func namedFeatures(t *testing.T) (path, body string) {
 
 func writeFile(t *testing.T, name, content string) (path string) {
 	path = filepath.Join(t.TempDir(), name)
-	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, path, content)
 	return path
 }
 
@@ -201,14 +199,10 @@ func mallocs(t *testing.T, nodes []string) (total float64) {
 // send makes a request with one header, and returns the body of the reply.
 func send(t *testing.T, method string, l load, header, value string) []byte {
 	request, err := http.NewRequest(method, l.url, strings.NewReader(l.body))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	request.Header.Set(header, value)
 	response, err := http.DefaultClient.Do(request)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer response.Body.Close()
 	body, err := io.ReadAll(response.Body)
 	if err != nil || response.StatusCode != http.StatusOK {

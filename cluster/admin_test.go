@@ -1,12 +1,12 @@
 package cluster_test
 
 import (
-	"os"
 	"slices"
 	"testing"
 	"time"
 
 	"caucus/cluster"
+	"caucus/internal/must"
 	"caucus/tests/simulation"
 )
 
@@ -29,9 +29,7 @@ func TestRemovalNeedsValidAdministratorSignature(t *testing.T) {
 			bo, cy, eve := start(t, root, "bo"), start(t, root, "cy"), start(t, root, "eve")
 			ana := start(t, root, "ana", asAdmin)
 			elsewhere := ana.SignedRemoval(cy.Self())
-			if err := ana.Joiner.Leave(); err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, ana.Joiner.Leave())
 			ana.stop(ana.Close)
 			ana = start(t, root, "ana", asAdmin)
 			ana.invite(bo, cy, eve)
@@ -89,9 +87,7 @@ func TestStoredRemovalWithoutSignatureStillOpens(t *testing.T) {
 		ana := start(t, root, "ana")
 		ana.stop(ana.Close)
 		const stored = `[{"id": "gone", "name": "cy", "by": "", "by_name": "", "time": "2026-12-01T10:00:00Z", "number": 1}]`
-		if err := os.WriteFile(ana.folder.Path("removals.json"), []byte(stored), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		must.WriteFile(t, ana.folder.Path("removals.json"), stored)
 		ana = start(t, root, "ana")
 		ana.invite(start(t, root, "bo"))
 		ana.sees("bo")

@@ -11,6 +11,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/internal/must"
 	"caucus/tests/simulation"
 )
 
@@ -189,9 +190,7 @@ func testDuplicateNodeKeyIsReported(t *simulation.T) {
 		b, _ := os.ReadFile(ben.folder.Path("members.json"))
 		return strings.Contains(string(b), ana.address())
 	})
-	if err := os.CopyFS(copied, os.DirFS(root)); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, os.CopyFS(copied, os.DirFS(root)))
 	reported := make(chan string, 1000)
 	log := func(c *cluster.Config) { c.Log = slog.New(slog.NewTextHandler(lines(reported), nil)) }
 	start(t, copied, "ben", log)

@@ -9,6 +9,7 @@ import (
 	"caucus"
 	"caucus/cluster"
 	"caucus/cluster/socket"
+	"caucus/internal/must"
 	"caucus/tests/simulation"
 )
 
@@ -16,18 +17,14 @@ import (
 func certificateOf(n *node, version string) tls.Certificate {
 	token, number := n.folder.Token()
 	certificate, err := n.folder.Key().Certificate(token, number, n.folder.Name(), version, 1)
-	if err != nil {
-		n.t.Fatal(err)
-	}
+	must.NoError(n.t, err)
 	return certificate
 }
 
 // callWithAnotherProtocol makes the handshake of a node that agrees only on caucus-hello.
 func callWithAnotherProtocol(t *simulation.T, certificate tls.Certificate, to *node) {
 	conn, err := socket.Dial(t.Context(), t.Local.Machine, to.Self().URL, false)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer conn.Close()
 	secured := tls.Client(conn, &tls.Config{
 		Certificates: []tls.Certificate{certificate}, NextProtos: []string{"caucus-99", "caucus-hello"}, InsecureSkipVerify: true,

@@ -12,6 +12,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/session"
+	"caucus/internal/must"
 	"caucus/tests/simulation"
 )
 
@@ -78,9 +79,7 @@ func testDepartedMembersTokenIsNotTakenAsNewer(t *simulation.T) {
 	ben.join(ana)
 	ana.sees("ben")
 	ana.stop(ana.Close)
-	if err := ben.Joiner.Leave(); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, ben.Joiner.Leave())
 	ana = start(t, root, "ana")
 	waitFor(t, "ana has called ben", func() bool { return ana.Away()[0].Problem != nil })
 	if problem := ana.Away()[0].Problem; !errors.Is(problem, session.ErrOlder) {
@@ -119,9 +118,7 @@ func TestRemoveAndLeaveArePersistedImmediately(t *testing.T) {
 		bo.sees("ana cy")
 		time.Sleep(time.Minute)
 		ana.remove("cy")
-		if err := bo.Joiner.Leave(); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, bo.Joiner.Leave())
 		if cluster.HasMembers(ana.folder) || cluster.HasMembers(bo.folder) {
 			t.Errorf("ana keeps members: %v. bo does: %v", cluster.HasMembers(ana.folder), cluster.HasMembers(bo.folder))
 		}

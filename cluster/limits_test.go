@@ -20,6 +20,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/gossip"
 	"caucus/cluster/identity"
+	"caucus/internal/must"
 	"caucus/tests/proxy"
 	"caucus/tests/simulation"
 )
@@ -224,9 +225,7 @@ func TestUnauthenticatedConnectionsDoNotBlockJoin(t *testing.T) {
 		closed = make(chan int, n)
 		for i := range n {
 			ws, _, err := websocket.DefaultDialer.Dial("ws"+strings.TrimPrefix(server.URL, "http")+"/gossip", nil)
-			if err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, err)
 			go func() {
 				ws.ReadMessage()
 				closed <- i

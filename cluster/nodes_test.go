@@ -16,6 +16,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/machine"
 	"caucus/cluster/state"
+	"caucus/internal/must"
 	"caucus/tests/simulation"
 )
 
@@ -89,13 +90,9 @@ func startAt(t testing.TB, address, root, name string, change ...func(*cluster.C
 		m, pace = simulated.Local.Machine, 0
 	}
 	folder, err := m.Disk.OpenFolder(root, name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	listener, err := m.Listen(address)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	config := cluster.Config{
 		Machine: m,
 		Folder:  folder,
@@ -109,18 +106,14 @@ func startAt(t testing.TB, address, root, name string, change ...func(*cluster.C
 		f(&config)
 	}
 	c, err := cluster.New(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	c.Handle(predict, func(_ context.Context, _ identity.ID, body []byte) ([]byte, error) {
 		return fmt.Appendf(nil, "%s answers predict %s", name, body), nil
 	})
 	cable := &cable{Listener: listener}
 	n := &node{c, t, folder, &http.Server{Handler: c}, cable, c.PrepareLies()}
 	go n.server.Serve(cable)
-	if err := c.Start(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, c.Start(t.Context()))
 	t.Cleanup(func() { n.stop(n.Close) })
 	return n
 }
@@ -172,9 +165,7 @@ func (n *node) sees(names string) {
 
 func (n *node) join(other *node) {
 	n.t.Helper()
-	if err := n.Joiner.Join(n.t.Context(), other.Link()); err != nil {
-		n.t.Fatal(err)
-	}
+	must.NoError(n.t, n.Joiner.Join(n.t.Context(), other.Link()))
 }
 
 func (n *node) invite(others ...*node) {
@@ -194,9 +185,7 @@ func (n *node) remove(name string) {
 func (n *node) ask(other *node) string {
 	n.t.Helper()
 	answer, err := n.Ask(n.t.Context(), other.Self().ID, predict, []byte("5.1"))
-	if err != nil {
-		n.t.Fatal(err)
-	}
+	must.NoError(n.t, err)
 	return string(answer)
 }
 

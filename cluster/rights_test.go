@@ -16,6 +16,7 @@ import (
 	"caucus/cluster/membership"
 	"caucus/cluster/state"
 	"caucus/cmd/caucus/migrate"
+	"caucus/internal/must"
 	"caucus/tests/simulation"
 )
 
@@ -122,16 +123,12 @@ func TestWhomARemovalKeeps(t *testing.T) {
 			path := r.nodes["ana"].folder.Path("members.json")
 			text, _ := os.ReadFile(path)
 			var contacts []map[string]any
-			if err := json.Unmarshal(text, &contacts); err != nil {
-				r.t.Fatal(err)
-			}
+			must.NoError(r.t, json.Unmarshal(text, &contacts))
 			for _, contact := range contacts {
 				delete(contact, "proved")
 			}
 			text, _ = json.Marshal(contacts)
-			if err := os.WriteFile(path, text, 0o600); err != nil {
-				r.t.Fatal(err)
-			}
+			must.WriteFile(r.t, path, text)
 			r.migrateFrom(10, "ana")
 			r.wake("ana")
 			r.expectKeepable("ana", "flo")
@@ -146,17 +143,11 @@ func (r roster) migrateFrom(format int, name string) {
 	path := r.nodes[name].folder.Path("secret.json")
 	text, _ := os.ReadFile(path)
 	text = regexp.MustCompile(`"format":\d+`).ReplaceAll(text, fmt.Appendf(nil, `"format":%d`, format))
-	if err := os.WriteFile(path, text, 0o600); err != nil {
-		r.t.Fatal(err)
-	}
+	must.WriteFile(r.t, path, text)
 	folder, err := state.OpenFolder(r.root, name)
-	if err != nil {
-		r.t.Fatal(err)
-	}
+	must.NoError(r.t, err)
 	defer folder.Close()
-	if err := migrate.Folder(folder); err != nil {
-		r.t.Fatal(err)
-	}
+	must.NoError(r.t, migrate.Folder(folder))
 }
 
 func TestARemovedMemberCannotSeparateTheOthers(t *testing.T) {

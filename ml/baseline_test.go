@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
 )
@@ -20,14 +21,10 @@ func TestTheBaselineIsAsGoodAsAutoWhereALinearModelFails(t *testing.T) {
 		text += fmt.Sprintf("%.3f,%.3f,%.3f\n", a, b, a*b)
 	}
 	table, err := dataset.Read(strings.NewReader(text), dataset.Options{Label: "product"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	meanError := func(m *train.Model) (mean float64) {
 		unseen, err := train.CrossValPredict(t.Context(), table, m, nil)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		for k, row := range unseen.Rows {
 			mean += math.Abs(unseen.Answers[k].Number-table.Numbers[row]) / float64(len(unseen.Rows))
 		}

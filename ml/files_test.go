@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/table"
@@ -16,9 +17,7 @@ import (
 func open(t *testing.T, file string) *dataset.Dataset {
 	t.Helper()
 	table, err := dataset.Open("testdata/files/"+file+".csv", dataset.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return table
 }
 
@@ -108,27 +107,21 @@ func TestInputFileInfersItsOwnDateFormat(t *testing.T) {
 	learnt := open(t, "tariff")
 	m := fitted(t, learnt, "randforest")
 	file, err := os.Open("testdata/files/tariff-day-first.csv")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer file.Close()
 	forms := look(t, file)
 	if _, err := file.Seek(0, io.SeekStart); err != nil {
 		t.Fatal(err)
 	}
 	reader, err := tablefile.Open(file, tablefile.Layout{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	answers := ""
 	for {
 		cells, err := reader.Next()
 		if err == io.EOF {
 			break
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		answers += learnt.Labels[ask(t, m, ml.Row{forms[0].Read(cells[0]), forms[1].Read(cells[1])})[0].Label] + " "
 	}
 	if answers != "old old new new new new " {
@@ -139,12 +132,8 @@ func TestInputFileInfersItsOwnDateFormat(t *testing.T) {
 func look(t *testing.T, r io.Reader) []table.Form {
 	t.Helper()
 	reader, err := tablefile.Open(r, tablefile.Layout{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	forms, err := tablefile.ScanForms(reader)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return forms
 }

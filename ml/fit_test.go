@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
@@ -27,9 +28,7 @@ func fitted(t *testing.T, table *dataset.Dataset, kind string) *train.Model {
 func ask(t *testing.T, m ml.Model, rows ...ml.Row) []ml.Prediction {
 	t.Helper()
 	answers, err := m.Predict(t.Context(), rows)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return answers
 }
 
@@ -129,13 +128,9 @@ func TestSaveLoadKeepsPredictionsAndRejectsBadFiles(t *testing.T) {
 	for _, kind := range train.Kinds() {
 		m := fitted(t, table, kind)
 		var file bytes.Buffer
-		if err := m.Save(&file); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, m.Save(&file))
 		loaded, err := train.Load(bytes.NewReader(file.Bytes()))
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		if !reflect.DeepEqual(loaded.Card(), m.Card().WithExtremesOf(ml.Card{})) { // no extreme is saved
 			t.Errorf("%s: the card changed to %+v", kind, loaded.Card())
 		}
@@ -176,9 +171,7 @@ func BenchmarkPredict(b *testing.B) {
 	}
 	for _, kind := range train.Kinds() {
 		m, err := train.New(b.Context(), table, train.Options{Kind: kind})
-		if err != nil {
-			b.Fatal(err)
-		}
+		must.NoError(b, err)
 		for _, n := range []int{1, 5_000} {
 			b.Run(fmt.Sprintf("%s/%d", kind, n), func(b *testing.B) {
 				for b.Loop() {
@@ -210,9 +203,7 @@ func TestForestRespectsMaxDepth(t *testing.T) {
 	}), dataset.Options{})
 	for depth, learns := range map[float64]bool{1: false, 2: true} {
 		m, err := train.New(t.Context(), crossed, train.Options{Kind: "rf", Params: map[string]float64{"max_depth": depth}})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		if accuracy := m.Card().Accuracy; accuracy > 0.9 != learns {
 			t.Errorf("with the depth %v, the accuracy is %v", depth, accuracy)
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/table"
@@ -14,9 +15,7 @@ import (
 
 func TestConvertToDeclaredType(t *testing.T) {
 	fromJSON := func(text string) (v ml.Value) {
-		if err := json.Unmarshal([]byte(text), &v); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, json.Unmarshal([]byte(text), &v))
 		return v
 	}
 	text, number, months := table.Form{Text: true}.Cell, table.Form{}.Cell, table.Form{Unit: "month"}.Cell

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
@@ -117,13 +118,9 @@ func TestStatedMinimumPoolsRareCategoriesAndWords(t *testing.T) {
 	for _, kind := range []string{"bayes", "linear", train.Auto} {
 		for _, minRows := range []int{0, 20} {
 			m, err := train.New(t.Context(), table, train.Options{Kind: kind, MinRows: minRows})
-			if err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, err)
 			var file bytes.Buffer
-			if err := m.SaveCopy(&file); err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, m.SaveCopy(&file))
 			z, _ := gzip.NewReader(&file)
 			content, _ := io.ReadAll(z)
 			isPooled := minRows > 0

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/table"
@@ -194,9 +195,7 @@ func TestAllOutOfFoldPredictionsOfALargeSeriesAreHonest(t *testing.T) {
 		further = append(further, row)
 	}
 	heldOut, err := train.HoldOut(t.Context(), data, m, further)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	var answers []ml.Prediction
 	for _, row := range further {
 		answers = append(answers, heldOut[row])

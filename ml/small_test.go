@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
@@ -31,9 +32,7 @@ func noise(t testing.TB, rows, features, categories int) *dataset.Dataset {
 		fmt.Fprintf(&text, "%c\n", 'a'+random.IntN(3))
 	}
 	table, err := dataset.Read(strings.NewReader(text.String()), dataset.Options{Label: "class"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return table
 }
 
@@ -50,13 +49,9 @@ func TestAModelIsSmallUpTo100000EncodedCells(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			m := fitted(t, noise(t, c.rows, c.features, c.categories), "bayes")
 			var file bytes.Buffer
-			if err := m.Save(&file); err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, m.Save(&file))
 			loaded, err := train.Load(&file)
-			if err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, err)
 			if got, then := ml.PropertiesOf(m).Small, ml.PropertiesOf(loaded).Small; got != c.isSmall || then != c.isSmall {
 				t.Errorf("Small is %t, and %t after loading", got, then)
 			}

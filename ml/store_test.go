@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/train"
 )
@@ -18,22 +19,16 @@ import (
 func reloaded(t *testing.T, m *train.Model) *train.Model {
 	t.Helper()
 	var file bytes.Buffer
-	if err := m.Save(&file); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, m.Save(&file))
 	loaded, err := train.Load(&file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return loaded
 }
 
 func format3(t *testing.T, name string) io.Reader {
 	t.Helper()
 	b, err := os.ReadFile("testdata/format3/" + name + ".model")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return bytes.NewReader(b)
 }
 
@@ -54,13 +49,9 @@ func TestFormat3Opens(t *testing.T) {
 
 func TestLoadRejectsCorruptAutoModel(t *testing.T) {
 	z, err := gzip.NewReader(format3(t, "auto-late"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	file, err := io.ReadAll(z)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	for old, damaged := range map[string]string{
 		`"classifier":\[`:              `"classifier":[],"other":[`,
 		`\{"kind":"linear"`:            `null,{"kind":"linear"`,

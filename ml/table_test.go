@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/text/encoding/unicode"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	_ "caucus/ml/tablefile/xlsxfile"
@@ -37,9 +38,7 @@ func passengers(rows int) string {
 func read(t *testing.T, file string, o dataset.Options) *dataset.Dataset {
 	t.Helper()
 	table, err := dataset.Read(strings.NewReader(file), o)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return table
 }
 
@@ -92,9 +91,7 @@ func TestReadParsesCellTypes(t *testing.T) {
 func TestReadHandlesEncodingsSeparatorsAndLineEnds(t *testing.T) {
 	plain := "size,color,label\n" + strings.Repeat("1.5,red,a\n2.5,blue,b\n3.5,red,b\n", 3)
 	utf16, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(plain)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	for name, file := range map[string]string{
 		"plain":              plain,
 		"byte order mark":    "\ufeff" + plain,

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 	"caucus/node/api"
 	"caucus/node/model/upstream"
@@ -26,9 +27,7 @@ func startFailingApp(t *simulation.T, join *running) (_ *running, status *atomic
 	}))
 	options := upstream.Options{Machine: t.Local.Machine, Labels: iris.Labels, Columns: iris.Columns}
 	model, err := upstream.Open(t.Context(), url+"/predict?appid=a1b2c3d4", options)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return start(t, t.TempDir(), "bo", model, join), status
 }
 

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 	"caucus/node/addon/batch"
 	"caucus/node/api"
@@ -53,9 +54,7 @@ func startApp(t *simulation.T, name string, join ...*running) (*running, *flakyA
 	app, iris := &flakyApp{}, dataset.Iris()
 	options := upstream.Options{Machine: t.Local.Machine, Labels: iris.Labels, Columns: iris.Columns}
 	model, err := upstream.Open(t.Context(), t.Local.Serve("127.0.0.1:0", app), options)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return start(t, t.TempDir(), name, model, join...), app
 }
 
@@ -71,9 +70,7 @@ func predictFile(t *simulation.T, n *running, o api.Options) (output, messages s
 		}
 	}
 	f.Escaped = func(file *os.File) io.Writer { return file }
-	if err := os.WriteFile(f.Data, []byte("sepal_length,sepal_width,petal_length,petal_width\n5.1,3.5,1.4,0.2\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, f.Data, "sepal_length,sepal_width,petal_length,petal_width\n5.1,3.5,1.4,0.2\n")
 	connect := func() (*api.Client, api.Card, error) {
 		card, err := clientOf(n).Card(t.Context())
 		return clientOf(n), card, err

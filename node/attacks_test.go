@@ -10,6 +10,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/tests/simulation"
@@ -24,9 +25,7 @@ func testNoWayAroundThePassword(t *simulation.T) {
 	ask := func(request string) *http.Response {
 		t.Helper()
 		conn, err := t.Local.Dial(t.Context(), &net.Dialer{}, addressOf(n))
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		defer conn.Close()
 		fmt.Fprint(conn, request)
 		resp, err := http.ReadResponse(bufio.NewReader(conn), nil)

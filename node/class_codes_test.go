@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/node/addon/pack"
 	"caucus/node/api"
 	"caucus/tests/simulation"
@@ -38,13 +39,9 @@ func TestMemberWithOtherCodesCountsOnlyIfTrusted(t *testing.T) {
 			}
 
 			packed, err := clientOf(n).Pack(t.Context())
-			if err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, err)
 			model, err := pack.Read(packed.File)
-			if err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, err)
 			if got := len(model.View().Voters); got != c.voters {
 				t.Errorf("%d vote in the pack, which lacks %v", got, packed.Missing)
 			}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/node"
 	"caucus/node/nodetest"
 	"caucus/tests/simulation"
@@ -20,11 +21,9 @@ func runCore(t *simulation.T, root string, c node.Config, join ...*running) *run
 	for _, other := range join {
 		c.Join = append(c.Join, nodetest.Link(t, other.Node))
 	}
-	n := must(node.StartCore(t.Context(), c))
+	n := must.Value(node.StartCore(t.Context(), c))
 	t.Cleanup(func() { n.Close() })
-	if err := <-n.Joined(); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, <-n.Joined())
 	return &running{n, t}
 }
 

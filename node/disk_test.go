@@ -17,6 +17,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
+	"caucus/internal/must"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
@@ -49,9 +50,7 @@ func (t *told) String() string {
 func aDay(t *simulation.T, root string, lender *running, out *told) *running {
 	iris := dataset.Iris()
 	model, err := train.New(t.Context(), iris, train.Options{Kind: "bayes"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	link := nodetest.Link(t, lender.Node)
 	started, err := node.Start(t.Context(), node.Config{
 		Machine: t.Local.MachineWith(root),
@@ -94,9 +93,7 @@ func TestEachFailedStateWriteIsReported(t *testing.T) {
 
 func testEachFailedStateWriteIsReported(t *simulation.T) {
 	good, ben := t.TempDir(), startLender(t, t.TempDir(), "ben", "tree", dataset.Iris())
-	if err := addFlower(t, ben); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, addFlower(t, ben))
 	ana := aDay(t, good, ben, &told{})
 	for _, file := range []string{"/lent/", "cards.json", "members.json", "teachers.json", "labels.jsonl"} {
 		eventually(t, "true", func() string { return fmt.Sprint(strings.Contains(fmt.Sprint(written(good)), file)) })
@@ -105,12 +102,8 @@ func testEachFailedStateWriteIsReported(t *simulation.T) {
 	for _, path := range written(good) {
 		root, out := t.TempDir(), &told{}
 		folder, err := state.OpenFolder(filepath.Join(root, "nodes"), "ana") // or the blocked one would count as old
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := cmp.Or(folder.Close(), os.RemoveAll(filepath.Join(root, path))); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
+		must.NoError(t, cmp.Or(folder.Close(), os.RemoveAll(filepath.Join(root, path))))
 		block(t, filepath.Join(root, path), filepath.Join(good, path))
 		n := aDay(t, root, ben, out)
 		if n != nil && !strings.HasPrefix(consensus(n, "petal_length=1.4&petal_width=0.2")(), "setosa") {
@@ -150,9 +143,7 @@ func testTeamStateWriteIsRetriedAfterFailure(t *simulation.T) {
 	start(t, t.TempDir(), "ben", passengers(0, "Fare", "Age"), ana)
 	for i, news := range []string{`"ben"`, `"Fare"`} {
 		eventually(t, "true", func() string { return fmt.Sprint(strings.Contains(out.String(), filepath.Base(files[i]))) })
-		if err := os.Remove(files[i]); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, os.Remove(files[i]))
 		eventually(t, "true", func() string {
 			text, _ := os.ReadFile(files[i])
 			return fmt.Sprint(bytes.Contains(text, []byte(news)))
@@ -163,16 +154,10 @@ func testTeamStateWriteIsRetriedAfterFailure(t *simulation.T) {
 // block puts something at path that is not of the same kind as like.
 func block(t testing.TB, path, like string) {
 	info, err := os.Stat(like)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	if !info.IsDir() {
 		path = filepath.Join(path, "in the way")
 	}
-	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(path, nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, os.MkdirAll(filepath.Dir(path), 0o700))
+	must.WriteFile(t, path, "")
 }

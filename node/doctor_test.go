@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"caucus/cluster/machine"
+	"caucus/internal/must"
 	"caucus/tests/simulation"
 )
 
@@ -17,9 +18,7 @@ func TestDoctorSaysWhyNobodyReachesANode(t *testing.T) {
 func testDoctorSaysWhyNobodyReachesANode(t *simulation.T) {
 	n := start(t, t.TempDir(), "ana", passengers(0, "Age"))
 	found, err := clientOf(n).Doctor(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	if !strings.Contains(found[0].Do, "restart this node with --listen=:") || found[0].OK {
 		t.Errorf("%+v", found[0])
 	}

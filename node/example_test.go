@@ -18,28 +18,28 @@ import (
 func ExampleStart() {
 	ctx := context.Background()
 	computer := machine.This()
-	computer.Home = must(os.MkdirTemp("", "caucus-")) // the nodes keep their files here
+	computer.Home = orPanic(os.MkdirTemp("", "caucus-")) // the nodes keep their files here
 	defer os.RemoveAll(computer.Home)
 
 	var n *node.Node
 	var join []identity.Link
 	for _, kind := range []string{"knn", "tree", "bayes"} {
-		model := must(train.New(ctx, dataset.Iris(), train.Options{Kind: kind}))
-		n = must(node.Start(ctx, node.Config{Name: kind, Model: model, Join: join, Listen: "127.0.0.1:0", Machine: computer}))
+		model := orPanic(train.New(ctx, dataset.Iris(), train.Options{Kind: kind}))
+		n = orPanic(node.Start(ctx, node.Config{Name: kind, Model: model, Join: join, Listen: "127.0.0.1:0", Machine: computer}))
 		defer n.Close()
 		if err := <-n.Joined(); err != nil {
 			panic(err)
 		}
-		join = []identity.Link{must(identity.ParseLink(n.JoinLink()))}
+		join = []identity.Link{orPanic(identity.ParseLink(n.JoinLink()))}
 	}
 
 	flower := api.Features{List: ml.Row{ml.Number(5.1), ml.Number(3.5), ml.Number(1.4), ml.Number(0.2)}}
-	answer := must(api.NewClient(n.URL(), "").Consensus(ctx, flower, api.Options{Wait: "all", Timeout: "1m"}))
+	answer := orPanic(api.NewClient(n.URL(), "").Consensus(ctx, flower, api.Options{Wait: "all", Timeout: "1m"}))
 	fmt.Println(answer.Label)
 	// Output: setosa
 }
 
-func must[T any](value T, err error) T {
+func orPanic[T any](value T, err error) T {
 	if err != nil {
 		panic(err)
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
@@ -86,7 +87,7 @@ func addressOf(n *running) string {
 // eventually waits until ask returns what is wanted.
 func eventually(t testing.TB, want string, ask func() string) {
 	t.Helper()
-	nodetest.Await(t, func() error {
+	must.Eventually(t, func() error {
 		if got := ask(); got != want {
 			return fmt.Errorf("got %s, want %s", got, want)
 		}
@@ -121,13 +122,9 @@ func get(n *running, path string, password ...string) string {
 func owner(t testing.TB, name, csv string) node.Config {
 	t.Helper()
 	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	model, err := train.New(t.Context(), table, train.Options{Kind: "linear"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return node.Config{Name: name, Model: model, Table: table, Groups: centroids.FromDataset(table, 0, model.Card())}
 }
 

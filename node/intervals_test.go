@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
@@ -67,9 +68,7 @@ func testIntervalCoverageHoldsForLowAndHighTargets(t *simulation.T) {
 	n := runAll(t, t.TempDir(), owner(t, "ana", csv), town(t, "bo", 4))[0]
 	for _, area := range []int{80, 220} {
 		batch, err := strangerOf(n).Batch(t.Context(), []api.Features{{List: ml.Row{ml.Number(float64(area))}}}, api.Options{Timeout: "1m"})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		inside, interval := 0, batch.Results[0].Interval
 		for range 1000 {
 			if x := price(area); x >= interval[0] && x <= interval[1] {
@@ -93,13 +92,9 @@ func testIntervalCoversTrendAtFutureDates(t *simulation.T) {
 		file += fmt.Sprintf("%s,%d.5\n", week(i), 100+2*i+i*i%3)
 	}
 	table, err := dataset.Read(strings.NewReader(file), dataset.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	model, err := train.New(t.Context(), table, train.Options{Kind: train.Auto})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	n := run(t, t.TempDir(), node.Config{Name: "ana", Model: model, Table: table})
 	if m := n.Members(t.Context()).Members[0]; m.Later == nil || m.Later.Error < 2*m.Error {
 		t.Errorf("it is off by %v, and for later dates: %+v", m.Error, m.Later)
@@ -108,9 +103,7 @@ func testIntervalCoversTrendAtFutureDates(t *simulation.T) {
 	for i, widest := range map[int]float64{30: 2 * 28, 80: 100, 95: 200} {
 		row := api.Features{List: ml.Row{ml.Text(week(i))}}
 		c, err := clientOf(n).Consensus(t.Context(), row, api.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		if sales, ends := float64(101+2*i), c.Interval; sales < ends[0] || sales > ends[1] || ends[1]-ends[0] > widest {
 			t.Errorf("week %d has about %v, and the interval is %v", i, sales, ends)
 		}

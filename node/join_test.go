@@ -12,6 +12,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/cluster/session"
+	"caucus/internal/must"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/nodetest"
@@ -22,9 +23,7 @@ import (
 func follow(t *simulation.T, root, name, address, text string) (*running, error) {
 	t.Helper()
 	link, err := identity.ParseLink(text)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	c := node.Config{Name: name, Model: passengers(1, "Age"), Listen: address, Join: []identity.Link{link}}
 	c.Machine = t.Local.MachineWith(root)
 	n := nodetest.Launch(t, c)

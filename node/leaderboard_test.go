@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
@@ -28,13 +29,9 @@ func student(t testing.TB, kind, csv string) node.Config {
 func learner(t testing.TB, kind, csv string, drop ...string) node.Config {
 	t.Helper()
 	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Drop: drop})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	model, err := train.New(t.Context(), table, train.Options{Kind: kind})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return node.Config{Name: kind, Model: model, Table: table, Groups: centroids.FromDataset(table, 0, model.Card())}
 }
 
@@ -52,9 +49,7 @@ func scoreboard(t testing.TB, n *running, members int) (e api.Evaluation) {
 func onFile(t testing.TB, n *running, csv string) api.Evaluation {
 	t.Helper()
 	e, err := clientOf(n).Evaluate(t.Context(), api.TestTable{CSV: csv})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return e
 }
 

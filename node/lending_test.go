@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
@@ -25,13 +26,9 @@ import (
 func startLender(t *simulation.T, root, name, kind string, table *dataset.Dataset, join ...*running) *running {
 	t.Helper()
 	model, err := train.New(t.Context(), table, train.Options{Kind: kind})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	file, err := lent.Encode(model, "")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return run(t, root, node.Config{Name: name, Model: model, Table: table, LentFile: file, Groups: centroids.FromDataset(table, 0, model.Card())}, join...)
 }
 
@@ -76,9 +73,7 @@ func flowers(t testing.TB, first int) *dataset.Dataset {
 		csv += iris.Labels[iris.Y[i]] + "\n"
 	}
 	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return table
 }
 
@@ -135,9 +130,7 @@ func testLocalInferenceSendsNoInputRow(t *simulation.T) {
 	ana := startLender(t, root, "ana", "randforest", dataset.Iris())
 	startLender(t, root, "bo", "svm", flowers(t, 1), ana)
 	knn, err := train.New(t.Context(), dataset.Iris(), train.Options{Kind: "knn"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	cy := counted{knn, new(atomic.Int32)}
 	other := start(t, root, "cy", cy, ana)
 	eventually(t, "1 copies, measured 4 times", lentModels(t, ana))
@@ -145,9 +138,7 @@ func testLocalInferenceSendsNoInputRow(t *simulation.T) {
 	client := clientOf(ana)
 	row := api.Features{List: ml.Row{ml.Number(5.123), ml.Number(3.5), ml.Number(1.4), ml.Number(0.2)}}
 	c, err := client.Consensus(t.Context(), row, api.Options{Here: true, Why: true})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	if want := "2 of 3 predict setosa; cy was not queried (bo voted through its model, lent today)"; c.Summary != want {
 		t.Errorf("got %s, want %s", c.Summary, want)
 	}
@@ -174,9 +165,7 @@ func testMemberWithSwappedClassesIsMuted(t *simulation.T) {
 			fmt.Fprintf(&csv, "%d,%d.%d,%s\n", 10*(i%2)+(i*seed)%9, i%10, seed, kind)
 		}
 		table, err := dataset.Read(strings.NewReader(csv.String()), dataset.Options{Label: "kind"})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		return table
 	}
 	ana := startLender(t, root, "ana", "randforest", berries(2, "good", "poison"))
@@ -235,9 +224,7 @@ func testCorruptLentModelFallsBackToLiveMember(t *simulation.T) {
 	root, log := t.TempDir(), make(lines, 100)
 	table := flowers(t, 0)
 	model, err := train.New(t.Context(), table, train.Options{Kind: "tree"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	ana := run(t, root, node.Config{Name: "ana", Model: model, Log: slog.New(slog.NewTextHandler(log, nil))})
 	run(t, root, node.Config{Name: "bo", Model: model, LentFile: []byte("no model")}, ana)
 	for line := ""; !strings.Contains(line, "querying the member instead"); {
@@ -266,9 +253,7 @@ func testLentModelsAreScoredWithMostlyZeroTarget(t *simulation.T) {
 			csv += fmt.Sprintf("%d,%d,%.1f\n", 40+(i*7+seed)%50, (i*3+seed)%20, rain)
 		}
 		table, err := dataset.Read(strings.NewReader(csv), dataset.Options{As: dataset.Regression})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		return table
 	}
 	root := t.TempDir()

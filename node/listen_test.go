@@ -3,6 +3,7 @@ package node_test
 import (
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/node"
 	"caucus/node/model/upstream"
 	"caucus/tests/simulation"
@@ -19,9 +20,7 @@ func testThePortOfTheModelServerStaysFree(t *simulation.T) {
 	yesterday.Close()
 	url := "http://" + addressOf(yesterday) + "/score"
 	server, err := upstream.Open(t.Context(), url, upstream.Options{Machine: t.Local.Machine})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	if today := run(t, root, node.Config{Name: "ana", Model: server, ServerURL: url, Listen: "127.0.0.1:"}); today.URL() == yesterday.URL() {
 		t.Errorf("the node has taken %s, and asks itself", today.URL())
 	}

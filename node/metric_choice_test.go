@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/metric"
 	"caucus/node"
@@ -53,9 +54,7 @@ func testRareOutcomeIsJudgedByAUC(t *simulation.T) {
 		n := run(t, t.TempDir(), learner(t, "linear", rareOutcome(600, 1, signal)))
 		e := scoreboard(t, n, 1)
 		findings, err := clientOf(n).Doctor(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		model := findings[len(findings)-1]
 		if hasFinding(e, note.NoBetter) == isUseful || model.OK != isUseful || e.Joint.Accuracy > e.Always.Accuracy+0.02 {
 			t.Errorf("with an AUC of %.2f, evaluate says %q, and doctor %q", *e.Joint.AUC, e.Verdict, model.What)
@@ -96,9 +95,7 @@ func testVerdictHasTheFiguresOfTheLeaderboard(t *simulation.T) {
 		return fmt.Sprint(len(slices.DeleteFunc(e.Ranking(), func(s api.Score) bool { return s.Rank == 0 })))
 	})
 	weights, err := clientOf(tree).Weights(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	w := weights.Worth
 	want := api.Tested{Metric: metric.AUC, MetricAlone: *scoreOf(e, "tree").AUC, MetricTogether: *e.Joint.AUC}
 	if w.Verdict != api.Better || w.Tested != want || w.Together != e.Joint.Accuracy || !hasFinding(e, note.Better) {
@@ -149,13 +146,9 @@ func testSeparateColumnsOfTheSameRowsCountEqually(t *simulation.T) {
 		t.Errorf("the ensemble has %.3f, and the plain mean %.3f", e.Joint.Accuracy, e.Mean.Accuracy)
 	}
 	packed, err := clientOf(n).Pack(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	model, err := pack.Read(packed.File)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	live, saved := onFile(t, n, table(1000, 2)).Joint, onFile(t, start(t, t.TempDir(), "file", model), table(1000, 2)).Joint
 	if saved.Correct != live.Correct {
 		t.Errorf("the pack has %.3f, and its live team %.3f", saved.Accuracy, live.Accuracy)

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 	"caucus/ml/onnx"
 	"caucus/node/model/llm"
@@ -23,9 +24,7 @@ func testDoctorFindsNoFaultInAHealthyLanguageModel(t *simulation.T) {
 		fmt.Fprint(w, `{"choices":[{"message":{"content":"setosa"}}],"usage":{"total_tokens":12}}`)
 	}))
 	model, err := llm.Open(server, "llama3.2", "", upstream.Options{Machine: t.Local.Machine, Labels: dataset.Iris().Labels, Columns: dataset.Iris().Columns}, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	n := start(t, t.TempDir(), "ana", model)
 	found, err := clientOf(n).Doctor(t.Context())
 	if err != nil || !found[len(found)-1].OK {
@@ -48,9 +47,7 @@ func testModelFileWithOtherFeatureOrderDoesNotVote(t *simulation.T) {
 	ana := startWith(t, root, "ana", fruits("plum", 30)+pears)
 	for weightAt, note := range []string{"assuming the feature order of ana", "their order is uncertain"} {
 		model, err := onnx.Load(fmt.Appendf(nil, stump, weightAt), onnx.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		n := start(t, root, fmt.Sprint("file", weightAt), model, ana)
 		shows(t, n, "/members", note)
 	}

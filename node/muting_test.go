@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/node"
 	"caucus/node/addon/pack"
 	"caucus/node/api"
@@ -48,13 +49,9 @@ const illPatient = "age=50&sugar=8.5"
 func checkPackVotesAlike(t *simulation.T, n *running) {
 	t.Helper()
 	packed, err := clientOf(n).Pack(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	model, err := pack.Read(packed.File)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	live := reply(t, n, illPatient)
 	for j, v := range reply(t, start(t, t.TempDir(), "file", model), illPatient).Votes {
 		if math.Abs(v.Weight-live.Votes[j].Weight) > 1e-9 {

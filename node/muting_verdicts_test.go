@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
 	"caucus/node"
@@ -15,9 +16,7 @@ import (
 func retrained(t testing.TB, c node.Config, kind string) node.Config {
 	t.Helper()
 	model, err := train.New(t.Context(), c.Table, train.Options{Kind: kind})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	c.Model = model
 	return c
 }
@@ -62,9 +61,7 @@ func TestMutingFollowsMemberKeyWhileMajorityIsOffline(t *testing.T) {
 func withOptions(t testing.TB, name, csv string, options dataset.Options) node.Config {
 	t.Helper()
 	table, err := dataset.Read(strings.NewReader(csv), options)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return retrained(t, node.Config{Name: name, Table: table}, "linear")
 }
 

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
@@ -29,9 +30,7 @@ func startNotebook(t *simulation.T, root, target string, least int) *running {
 func startSlowNotebook(t *simulation.T, root, target string, least int, takes time.Duration) *running {
 	t.Helper()
 	table, err := dataset.Read(strings.NewReader(plumsAndPears()), dataset.Options{Label: "kind"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	card := ml.Card{Kind: "forest", Target: target, Labels: table.Labels, Columns: table.Columns}
 	routes := http.NewServeMux()
 	routes.HandleFunc("GET /card", func(w http.ResponseWriter, _ *http.Request) { json.NewEncoder(w).Encode(card) })
@@ -41,9 +40,7 @@ func startSlowNotebook(t *simulation.T, root, target string, least int, takes ti
 		json.NewEncoder(w).Encode(map[string]any{"predictions": slices.Repeat([]string{"plum"}, len(question.Instances))})
 	})
 	model, err := upstream.Open(t.Context(), t.Local.Serve("127.0.0.1:0", routes), upstream.Options{Machine: t.Local.Machine})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	given := make(chan heldout.ExternalVotes, 1)
 	votes := heldout.ExternalVotes{
 		Votes: slices.Repeat([]ml.Prediction{{Label: slices.Index(table.Labels, "plum")}}, table.Len()),
@@ -69,9 +66,7 @@ func TestABatchWaitsForTheWeightsOrSaysThatTheyAreNotReady(t *testing.T) {
 		isPending := func(note string) bool { return strings.Contains(note, "weights are not ready") }
 		file := api.Table{CSV: "weight,width\n33,5\n150,6\n"}
 		var rows []api.Features
-		if err := json.Unmarshal([]byte("[[33,5],[150,6]]"), &rows); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, json.Unmarshal([]byte("[[33,5],[150,6]]"), &rows))
 		for _, c := range []struct {
 			options api.Options
 			pending bool

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
@@ -44,8 +45,8 @@ func testATeammateGetsOriginalCells(t *simulation.T) {
 	}
 	const header = "zip,plan,kind\n"
 	file := header + strings.Repeat("01000, pro,a\n01009,basic,b\n", 30)
-	table := must(dataset.Read(strings.NewReader(file), dataset.Options{}))
-	own := must(train.New(t.Context(), table, train.Options{Kind: "knn"}))
+	table := must.Value(dataset.Read(strings.NewReader(file), dataset.Options{}))
+	own := must.Value(train.New(t.Context(), table, train.Options{Kind: "knn"}))
 	app := start(t, root, "app", model)
 	ana := run(t, root, node.Config{Name: "ana", Model: own, Groups: centroids.FromDataset(table, 0, own.Card())}, app)
 
@@ -53,7 +54,7 @@ func testATeammateGetsOriginalCells(t *simulation.T) {
 	received(" pro|01001")
 
 	typed := api.Features{List: ml.Row{ml.ParseCell("01002"), ml.ParseCell("1.0")}}
-	must(clientOf(ana).Consensus(t.Context(), typed, api.Options{Wait: "all", Timeout: "1m"}))
+	must.Value(clientOf(ana).Consensus(t.Context(), typed, api.Options{Wait: "all", Timeout: "1m"}))
 	received("1.0|01002")
 
 	teach(t, ana, header+"01003,NA,a\n")

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"caucus/cluster"
+	"caucus/internal/must"
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
@@ -24,9 +25,7 @@ import (
 func sent(t testing.TB, n *running) map[string]int {
 	t.Helper()
 	sheet, err := clientOf(n).Privacy(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	counts := map[string]int{}
 	for _, s := range sheet.Sent {
 		counts[s.What] += s.Count
@@ -116,9 +115,7 @@ func testClaimedTableDigestGetsNoOutOfFoldVotes(t *simulation.T) {
 		t.Errorf("it is measured, or strangers get the digest: %+v", e.Members[2])
 	}
 	packed, err := clientOf(n).Pack(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	unpacked, _ := gzip.NewReader(bytes.NewReader(packed.File))
 	if text, _ := io.ReadAll(unpacked); bytes.Contains(text, []byte(ana.Digest)) {
 		t.Error("a pack has the digest")

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
@@ -125,13 +126,9 @@ func testLowCardinalityModelFileIsScoredOnAllRows(t *simulation.T) {
 	}
 	var file bytes.Buffer
 	type saver interface{ Save(io.Writer) error }
-	if err := learner(t, "tree", cells(400, 1, "a,b,c,kind", words)).Model.(saver).Save(&file); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, learner(t, "tree", cells(400, 1, "a,b,c,kind", words)).Model.(saver).Save(&file))
 	model, err := train.Load(&file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	if e := onFile(t, run(t, t.TempDir(), node.Config{Name: "ana", Model: model}), cells(300, 2, "a,b,c,kind", words)); e.Joint.Counted != 300 {
 		t.Errorf("%+v", e)
 	}

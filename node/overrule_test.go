@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node"
 	"caucus/node/addon/pack"
@@ -103,9 +104,7 @@ func testFixedWeightsVoteAreShownAndPacked(t *simulation.T) {
 	row := api.Features{ByName: map[string]ml.Value{"area": ml.Number(60), "year": ml.Number(2000)}}
 	votes := func(n *running, weights api.FixedWeights) string {
 		c, err := clientOf(n).Consensus(t.Context(), row, api.Options{Wait: "all", Weights: weights})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		return fmt.Sprint(*c.Prediction, c.Votes[0].Weight, c.Votes[1].Weight, c.Votes[2].Weight)
 	}
 	file := start(t, t.TempDir(), "file", model)

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
@@ -59,13 +60,9 @@ func sellers(t *simulation.T, wrong int, unit float64) []*running {
 			factor = unit
 		}
 		table, err := dataset.Read(strings.NewReader(houseTable(sold[100*i:100*(i+1)], factor)), dataset.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		model, err := train.New(t.Context(), table, train.Options{Kind: "knn"})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		c := node.Config{Name: fmt.Sprint("seller-", i+1), Model: model, Groups: centroids.FromDataset(table, 0, model.Card())}
 		nodes = append(nodes, run(t, root, c, nodes[:min(i, 1)]...))
 	}
@@ -76,9 +73,7 @@ func sellers(t *simulation.T, wrong int, unit float64) []*running {
 func evaluate(t testing.TB, n *running) api.Evaluation {
 	t.Helper()
 	e, err := clientOf(n).Evaluate(t.Context(), api.TestTable{CSV: houseTable(houses(200, 2), 1)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return e
 }
 
@@ -197,13 +192,9 @@ func TestRegressionRejectsNonNumericLabels(t *testing.T) {
 
 func testRegressionRejectsNonNumericLabels(t *simulation.T) {
 	table, err := dataset.Read(strings.NewReader(houseTable(houses(100, 1), 1)), dataset.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	model, err := train.New(t.Context(), table, train.Options{Kind: "tree"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	n := run(t, t.TempDir(), node.Config{Name: "ana", Model: model})
 	client := clientOf(n)
 	for _, label := range []string{"NaN", "inf", "-Infinity", "1e300", "many"} {

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/nodetest"
@@ -54,9 +55,7 @@ func testOnlyPublicRoutesWorkWithoutPassword(t *simulation.T) {
 		req, _ := http.NewRequest(c.method, n.URL()+c.path, nil)
 		req.Host = "localhost"
 		resp, err := t.Local.Client().Do(req)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		resp.Body.Close()
 		if resp.StatusCode != c.status {
 			t.Errorf("%s %s: %s, want %d", c.method, c.path, resp.Status, c.status)
@@ -106,9 +105,7 @@ func testPredictionRoutesHandleAllRequestFormats(t *simulation.T) {
 			got = get(n, c.path)
 		} else {
 			resp, err := t.Local.Client().Post(n.URL()+c.path, "application/json", strings.NewReader(c.body))
-			if err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, err)
 			body, _ := io.ReadAll(resp.Body)
 			resp.Body.Close()
 			got = string(body)
@@ -130,9 +127,7 @@ func testLargeRequestsNeedPassword(t *simulation.T) {
 		req, _ := http.NewRequest("POST", n.URL()+"/consensus", bytes.NewReader(body))
 		req.Header.Set("Authorization", "Bearer "+password)
 		resp, err := t.Local.Client().Do(req)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		defer resp.Body.Close()
 		io.Copy(io.Discard, resp.Body)
 		return resp.StatusCode
@@ -193,9 +188,7 @@ func testVotesAreSentAsTheyCome(t *simulation.T) {
 	req, _ := http.NewRequest("POST", n.URL()+"/consensus", strings.NewReader(`{"features":{"Age":1}}`))
 	req.Header.Set("Accept", "text/event-stream")
 	resp, err := t.Local.Client().Do(req)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer resp.Body.Close()
 	body, _ := io.ReadAll(resp.Body)
 	vote, answer := strings.Index(string(body), "event:vote\n"), strings.Index(string(body), "event:answer\n")

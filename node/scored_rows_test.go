@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/node/api"
@@ -189,9 +190,7 @@ func TestOnlyMostlyMissingFeatureCapsMembersWeight(t *testing.T) {
 		settledWeights(t, ana)
 		first := func(rows ...api.Features) string {
 			batch, err := clientOf(ana).Batch(t.Context(), rows, api.Options{Timeout: "1m"})
-			if err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, err)
 			return fmt.Sprint(batch.Results[0].Shares)
 		}
 		lacking := api.Features{ByName: map[string]ml.Value{"age": ml.Number(50)}}

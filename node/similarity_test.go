@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
@@ -18,13 +19,9 @@ import (
 func startWith(t *simulation.T, root, name, csv string, join ...*running) *running {
 	t.Helper()
 	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "kind"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	model, err := train.New(t.Context(), table, train.Options{Kind: "knn"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return run(t, root, node.Config{Name: name, Model: model, Groups: centroids.FromDataset(table, 0, model.Card())}, join...)
 }
 
@@ -74,13 +71,9 @@ func testPerMemberConstantColumnSelectsMember(t *simulation.T) {
 			csv = strings.NewReplacer("yes", "no", "no", "yes").Replace(csv)
 		}
 		table, err := dataset.Read(strings.NewReader(csv), dataset.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		model, err := train.New(t.Context(), table, train.Options{Kind: "tree"})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		nodes = append(nodes, run(t, root, node.Config{Name: "class-" + class, Model: model, Groups: centroids.FromDataset(table, 0, model.Card())}, nodes...))
 	}
 	for query, want := range map[string]string{"deck=1&age=20": "yes", "deck=3&age=20": "no"} {

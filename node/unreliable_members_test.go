@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/tests/simulation"
@@ -68,9 +69,7 @@ func TestBatchReportsMemberThatFailedPartway(t *testing.T) {
 func testBatchReportsMemberThatFailedPartway(t *simulation.T) {
 	ana := start(t, t.TempDir(), "ana", once{passengers(1, "Age"), new(int)})
 	table, err := clientOf(ana).PredictTable(t.Context(), api.Table{CSV: "Age\n" + strings.Repeat("30\n", 5010)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	if got := fmt.Sprint(table.Votes[0].Outcome, ": ", table.Votes[0].Reason); got != "abstain: the server is down" {
 		t.Error(got)
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
@@ -30,9 +31,7 @@ func patients(n int, seed uint64, well, ill string) string {
 func onNewPatients(t testing.TB, n *running, method string) api.Evaluation {
 	t.Helper()
 	e, err := clientOf(n).Evaluate(t.Context(), api.TestTable{CSV: patients(300, 99, "0", "1"), Method: method})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return e
 }
 
@@ -52,9 +51,7 @@ func shareLabels(t testing.TB, n *running) {
 
 func reply(t testing.TB, n *running, query string) (c api.Consensus) {
 	t.Helper()
-	if err := json.Unmarshal([]byte(get(n, "/consensus?wait=all&timeout=1m&"+query)), &c); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, json.Unmarshal([]byte(get(n, "/consensus?wait=all&timeout=1m&"+query)), &c))
 	return c
 }
 

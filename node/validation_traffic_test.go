@@ -10,6 +10,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node"
 	"caucus/node/nodetest"
@@ -41,15 +42,11 @@ func testValidationSendsOnlyCentroids(t *simulation.T) {
 // spyOn joins a node with a member that notes all that it is sent.
 func spyOn(t *simulation.T, root string, n *running, bo node.Config, card team.Card) (*team.Team, chan string) {
 	folder, err := state.OpenFolder(root, bo.Name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	t.Cleanup(func() { folder.Close() })
 	log, nowhere := slog.New(slog.DiscardHandler), func() string { return "" }
 	c, err := cluster.New(cluster.Config{Machine: t.Local.Machine, Folder: folder, Local: nowhere, Public: nowhere, Log: log})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	t.Cleanup(func() { c.Close() })
 	heard := make(chan string, 1000)
 	spy := team.New(c, folder, log, noting{bo.Model, heard}, card)
@@ -61,9 +58,7 @@ func spyOn(t *simulation.T, root string, n *running, bo node.Config, card team.C
 		})
 	}
 	link := nodetest.Link(t, n.Node)
-	if err := cmp.Or(c.Start(t.Context()), c.Joiner.Join(t.Context(), link)); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, cmp.Or(c.Start(t.Context()), c.Joiner.Join(t.Context(), link)))
 	spy.AwaitCards(t.Context())
 	return spy, heard
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 	"caucus/tests/simulation"
 )
@@ -21,9 +22,7 @@ func saveWithdrawal(t *simulation.T, folder string, signed time.Time) string {
 	key := identity.Generate()
 	text, _ := json.Marshal([][]byte{key.Sign(fmt.Appendf(nil, format, signed.Format(time.RFC3339)))})
 	path := filepath.Join(folder, string(key.ID()))
-	if err := os.WriteFile(path, text, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, path, text)
 	return path
 }
 

@@ -24,6 +24,7 @@ import (
 	"testing"
 
 	"caucus"
+	"caucus/internal/must"
 )
 
 func needs(t *testing.T, programs ...string) {
@@ -167,15 +168,11 @@ print(binary.downloads())`
 
 func unpack(t *testing.T, wheel string, to io.Writer) {
 	archive, err := zip.OpenReader(wheel)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer archive.Close()
 	for _, file := range archive.File {
 		content, err := file.Open()
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		io.Copy(to, content)
 	}
 }
@@ -186,9 +183,7 @@ func invitations(t *testing.T, program string) (terminal, page string) {
 		"--public-url", "http://localhost:1")
 	node.Env = append(os.Environ(), "CAUCUS_STATE_DIR="+t.TempDir())
 	printed, _ := node.StdoutPipe()
-	if err := node.Start(); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, node.Start())
 	defer func() { node.Process.Kill(); node.Wait() }()
 	for lines := bufio.NewScanner(printed); !strings.Contains(terminal, "You are in") && lines.Scan(); {
 		terminal += lines.Text() + "\n"
@@ -197,9 +192,7 @@ func invitations(t *testing.T, program string) (terminal, page string) {
 	invite.Env = node.Env
 	link, _ := invite.Output()
 	reply, err := http.Get(strings.TrimSpace(string(link)))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer reply.Body.Close()
 	body, _ := io.ReadAll(reply.Body)
 	return terminal, string(body)

@@ -21,6 +21,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/tests/program"
 )
 
@@ -161,9 +162,7 @@ func TestCommandsInTheManual(t *testing.T) {
 		}
 	}
 	programs, err := program.Folder(t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	// The manual names the ports 5001 to 5003. In a network namespace, each document has them for itself.
 	// Without one, as on a Mac, the documents take turns.
 	hasNamespaces := exec.Command("unshare", "-rn", "ip", "link", "set", "lo", "up").Run() == nil
@@ -234,9 +233,7 @@ func drawFlowers(t *testing.T, folder string) {
 		var file bytes.Buffer
 		path = filepath.Join(folder, path)
 		flower := image.NewPaletted(image.Rect(0, 0, 32, 32), color.Palette{shade})
-		if err := cmp.Or(jpeg.Encode(&file, flower, nil), os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, file.Bytes(), 0o600)); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, cmp.Or(jpeg.Encode(&file, flower, nil), os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, file.Bytes(), 0o600)))
 	}
 }
 
@@ -258,22 +255,16 @@ func writeFiles(t *testing.T, folder string) {
 	rows := titanic.String()
 	half := strings.Index(rows[len(rows)/2:], "\n") + len(rows)/2 + 1
 	models, err := zip.OpenReader("ml/onnx/testdata/models.zip")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer models.Close()
 	model := func(name string) string {
 		file, err := models.Open(name)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		content, err := io.ReadAll(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		return string(content)
 	}
-	example := func(name string) string { return string(must(os.ReadFile("examples/" + name))) }
+	example := func(name string) string { return string(must.Value(os.ReadFile("examples/" + name))) }
 	for name, content := range map[string]string{
 		"reviews.csv": "text,sentiment\n" + strings.Repeat("a great and clever film,positive\na dull and tedious plot,negative\n", 20),
 		"titanic.csv": header + rows[:half], "new.csv": header + rows[half:], "test.csv": header + rows[half:],
@@ -282,8 +273,6 @@ func writeFiles(t *testing.T, folder string) {
 		"svm.py": example("flask-apps/svm.py"), "wrong.py": example("flask-apps/wrong.py"),
 		"forest.onnx": model("iris_forest.onnx"), "wines.json": model("xgboost_wine.json"),
 	} {
-		if err := os.WriteFile(filepath.Join(folder, name), []byte(content), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		must.WriteFile(t, filepath.Join(folder, name), content)
 	}
 }

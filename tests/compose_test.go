@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/tests/proxy"
@@ -161,9 +162,7 @@ func joinFromOutside(t *testing.T, knnPort string, compose func(...string) strin
 	teammate.Env = []string{"HOME=" + home, "CAUCUS_STATE_DIR=" + home}
 	teammate.Stdout = t.Output()
 	teammate.Stderr = teammate.Stdout
-	if err := teammate.Start(); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, teammate.Start())
 	t.Cleanup(func() { _ = teammate.Wait() }) // it is killed, which is an error
 	return port
 }

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"caucus/internal/must"
 )
 
 // readFiles returns the project's files whose path matches pattern, by path.
@@ -16,7 +18,7 @@ func readFiles(pattern string) map[string]string {
 	files, wanted := map[string]string{}, regexp.MustCompile(pattern)
 	_ = fs.WalkDir(os.DirFS("."), ".", func(name string, entry fs.DirEntry, err error) error {
 		if err == nil && !entry.IsDir() && wanted.MatchString(name) {
-			files[name] = string(must(os.ReadFile(name)))
+			files[name] = string(must.Value(os.ReadFile(name)))
 		}
 		return nil
 	})
@@ -69,7 +71,7 @@ func TestDocPagesNamedInCodeExist(t *testing.T) {
 }
 
 func TestTheReadmeBeginsWithTheWaysToUseIt(t *testing.T) {
-	lines := strings.SplitAfter(string(must(os.ReadFile("README.md"))), "\n")
+	lines := strings.SplitAfter(string(must.Value(os.ReadFile("README.md"))), "\n")
 	beginning := strings.Join(lines[:min(60, len(lines))], "")
 	for _, way := range []string{
 		"go run ./cmd/caucus up", "go test ./...", "docker compose up", "--join", "curl", "/consensus", "ngrok", "Flask", "caucus aggregate",

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"caucus/internal/must"
 )
 
 // copyMakers lists each step that makes a copy of a model, and the functions that may take it. These either ask
@@ -72,9 +74,7 @@ func TestNoModelExportBypassesExportPolicy(t *testing.T) {
 		return nil
 	}
 	for _, root := range []string{"cmd", "internal", "node"} {
-		if err := filepath.WalkDir(root, visit); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, filepath.WalkDir(root, visit))
 	}
 	for step, allowed := range copyMakers {
 		got := slices.Compact(slices.Sorted(slices.Values(callers[step])))

@@ -6,13 +6,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"caucus/internal/must"
 )
 
 // layers lists the folders from the bottom up, as docs/development/architecture.md draws them. A package belongs to the
 // longest folder that contains it. It may import packages of that folder and of earlier lines, but not of a neighbour on
 // its own line. A * stands for each subfolder.
 var layers = [][]string{
-	{"internal/clock", "internal/plain", "internal/textfile"},
+	{"internal/clock", "internal/must", "internal/plain", "internal/textfile"},
 	{"internal/advice", "internal/ballast", "internal/phrase"},
 	{"ml", "cluster"},
 	{"node/note"},
@@ -61,9 +63,7 @@ func layerOf(pkg string) (folder string, level int) {
 
 func goList(t *testing.T, args ...string) string {
 	out, err := exec.Command("go", append([]string{"list"}, args...)...).Output()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return string(out)
 }
 

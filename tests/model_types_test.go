@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"caucus/internal/must"
 )
 
 // isModelPredict reports whether a method has the signature of ml.Model's Predict.
@@ -47,7 +49,7 @@ func TestNoTypeAssertionNamesAConcreteModel(t *testing.T) {
 	var models []string
 	assertedIn := map[string][]string{}
 	for path, source := range readFiles(`\.go$`) {
-		file := must(parser.ParseFile(token.NewFileSet(), path, source, parser.SkipObjectResolution))
+		file := must.Value(parser.ParseFile(token.NewFileSet(), path, source, parser.SkipObjectResolution))
 		mayAssert := strings.HasPrefix(path, "ml/") || strings.HasPrefix(path, "node/model/")
 		for n := range ast.Preorder(file) {
 			if f, ok := n.(*ast.FuncDecl); ok && isModelPredict(f) {

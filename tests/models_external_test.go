@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/modeltest"
@@ -82,7 +83,7 @@ func TestUpstreamHTTPModelsConform(t *testing.T) {
 		} {
 			t.Run(name, func(t *testing.T) {
 				checkExternal(t, app, ml.Properties{Concurrency: wire.MaxCalls}, func(url string) ml.Model {
-					return must(upstream.Open(t.Context(), fmt.Sprintf(request, url), serverOptions(data)))
+					return must.Value(upstream.Open(t.Context(), fmt.Sprintf(request, url), serverOptions(data)))
 				})
 			})
 		}
@@ -108,7 +109,7 @@ func TestLanguageModelsConform(t *testing.T) {
 		})
 		want := ml.Properties{Concurrency: wire.MaxCalls, MatchesByName: true, NotesAreUsage: true}
 		checkExternal(t, chat, want, func(url string) ml.Model {
-			return must(llm.Open(url, "llama3.2", "", serverOptions(data), nil))
+			return must.Value(llm.Open(url, "llama3.2", "", serverOptions(data), nil))
 		})
 	})
 }
@@ -121,7 +122,7 @@ func TestPythonBridgeConforms(t *testing.T) {
 		io.WriteString(w, `{"kind": "tree", "number": {}, "columns": [{"name": "length"}, {"name": "width"}], "bridge": 1}`)
 	})
 	python.HandleFunc("POST /columns", func(w http.ResponseWriter, r *http.Request) {
-		rows := must(columnar.Decode(must(io.ReadAll(r.Body)), nil))
+		rows := must.Value(columnar.Decode(must.Value(io.ReadAll(r.Body)), nil))
 		columns := make([]columnar.Column, 3) // error, trained, prediction
 		for _, row := range rows {
 			vote := []any{"Input contains NaN", 0, nil}
@@ -132,7 +133,7 @@ func TestPythonBridgeConforms(t *testing.T) {
 				columns[j].Cells = append(columns[j].Cells, vote[j])
 			}
 		}
-		w.Write(must(columnar.Encode(len(rows), columns, nil)))
+		w.Write(must.Value(columnar.Encode(len(rows), columns, nil)))
 	})
 	checkExternal(t, python, ml.Properties{Concurrency: 1, RowsPerCall: 1000}, func(url string) ml.Model {
 		return bridge.Open(t.Context(), nil, url)

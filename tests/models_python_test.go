@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/model/bridge"
 	"caucus/tests/proxy"
@@ -18,11 +19,9 @@ func TestSharedPythonModelsConform(t *testing.T) {
 	cmd := exec.CommandContext(t.Context(), "python3", "tests/testdata/shared_models.py")
 	cmd.Env = append(os.Environ(), "PYTHONPATH=python")
 	cmd.Stderr = os.Stderr
-	must(cmd.StdinPipe())
-	lines := bufio.NewScanner(must(cmd.StdoutPipe()))
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	must.Value(cmd.StdinPipe())
+	lines := bufio.NewScanner(must.Value(cmd.StdoutPipe()))
+	must.NoError(t, cmd.Start())
 	t.Cleanup(func() { cmd.Wait() })
 	rowsPerCall := map[string]int{"classification": 83_333, "regression": 125_000} // 250,000 probabilities, or cells
 	for _, task := range []string{"classification", "regression"} {

@@ -10,6 +10,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
@@ -52,10 +53,10 @@ func inBothTasks(t *testing.T, test func(*testing.T, *dataset.Dataset)) {
 		masses += fmt.Sprintf("%v,%d,%.2f\n", length, 1+i%4, massOf(length))
 	}
 	t.Run("classification", func(t *testing.T) {
-		test(t, must(dataset.Read(strings.NewReader(sizes), dataset.Options{Label: "size"})))
+		test(t, must.Value(dataset.Read(strings.NewReader(sizes), dataset.Options{Label: "size"})))
 	})
 	t.Run("regression", func(t *testing.T) {
-		test(t, must(dataset.Read(strings.NewReader(masses), dataset.Options{Label: "mass", As: dataset.Regression})))
+		test(t, must.Value(dataset.Read(strings.NewReader(masses), dataset.Options{Label: "mass", As: dataset.Regression})))
 	})
 }
 
@@ -72,7 +73,7 @@ func TestBuiltInModelsConform(t *testing.T) {
 			}
 			t.Run(kind, func(t *testing.T) {
 				want := ml.Properties{InProcess: true, Fast: true, Small: true, PublicReasons: true, Lendable: kind != "knn"}
-				checkModel(t, must(train.New(t.Context(), data, train.Options{Kind: kind})), petals, want)
+				checkModel(t, must.Value(train.New(t.Context(), data, train.Options{Kind: kind})), petals, want)
 			})
 		}
 	})
@@ -94,17 +95,13 @@ func TestONNXAndXGBoostFilesConform(t *testing.T) {
 		{"numbers.zip", "numbers.json", "diabetes_scaled_svr.onnx", "diabetes_scaled_svr.onnx", false},
 	} {
 		t.Run(c.file, func(t *testing.T) {
-			archive := must(zip.OpenReader("ml/onnx/testdata/" + c.archive))
+			archive := must.Value(zip.OpenReader("ml/onnx/testdata/" + c.archive))
 			defer archive.Close()
 			var index map[string]json.RawMessage
 			var example struct{ Rows []ml.Row }
-			if err := json.Unmarshal(must(fs.ReadFile(archive, c.index)), &index); err != nil {
-				t.Fatal(err)
-			}
-			if err := json.Unmarshal(index[c.key], &example); err != nil {
-				t.Fatal(err)
-			}
-			m := must(onnx.Load(must(fs.ReadFile(archive, c.file)), onnx.Options{}))
+			must.NoError(t, json.Unmarshal(must.Value(fs.ReadFile(archive, c.index)), &index))
+			must.NoError(t, json.Unmarshal(index[c.key], &example))
+			m := must.Value(onnx.Load(must.Value(fs.ReadFile(archive, c.file)), onnx.Options{}))
 			checkModel(t, m, example.Rows, ml.Properties{InProcess: true, Imported: true, Lendable: c.isLendable})
 		})
 	}
@@ -113,37 +110,35 @@ func TestONNXAndXGBoostFilesConform(t *testing.T) {
 func TestPacksConform(t *testing.T) {
 	t.Parallel()
 	inBothTasks(t, func(t *testing.T, data *dataset.Dataset) {
-		own := must(train.New(t.Context(), data, train.Options{Kind: "linear"}))
-		other := must(train.New(t.Context(), data, train.Options{Kind: "tree"}))
+		own := must.Value(train.New(t.Context(), data, train.Options{Kind: "linear"}))
+		other := must.Value(train.New(t.Context(), data, train.Options{Kind: "tree"}))
 		view := team.Build(team.Facts{
 			Self: cluster.Member{ID: "ana", Name: "ana", Online: true},
 			Cards: map[identity.ID]*team.Profile{
 				"ana": team.NewProfile(team.Card{Card: own.Card()}, 0, own),
 				"bo":  team.NewProfile(team.Card{Card: other.Card(), Lends: true}, 0, other),
 			},
-			LentModels: map[identity.ID]*team.LentModel{"bo": {Name: "bo", File: must(lent.Encode(other, "")), Model: other}},
+			LentModels: map[identity.ID]*team.LentModel{"bo": {Name: "bo", File: must.Value(lent.Encode(other, "")), Model: other}},
 			Learned:    team.LearnedWeights{Power: 1},
 		})
-		packed := must(pack.Write(view, pack.Own{}, export.Policy{}))
+		packed := must.Value(pack.Write(view, pack.Own{}, export.Policy{}))
 		if packed.Missing != nil || len(packed.Members) != 2 {
 			t.Fatalf("the pack has %v, and lacks %v", packed.Members, packed.Missing)
 		}
-		checkModel(t, must(pack.Read(packed.File)), petals, ml.Properties{InProcess: true, Packed: true})
+		checkModel(t, must.Value(pack.Read(packed.File)), petals, ml.Properties{InProcess: true, Packed: true})
 	})
 }
 
 func TestLentPredictionsConform(t *testing.T) {
 	t.Parallel()
 	inBothTasks(t, func(t *testing.T, data *dataset.Dataset) {
-		original := must(train.New(t.Context(), data, train.Options{Kind: "linear"}))
+		original := must.Value(train.New(t.Context(), data, train.Options{Kind: "linear"}))
 		card := original.Card()
 		w := lentpredictions.NewWriter(original, card, nil)
-		if err := w.Add(t.Context(), input.Rows{Names: input.NamesOf(card.Columns), Values: petals}); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, w.Add(t.Context(), input.Rows{Names: input.NamesOf(card.Columns), Values: petals}))
 		centroids := centroids.FromDataset(data, 5, card)
 		w.AddCentroids(t.Context(), centroids)
-		m := must(lentpredictions.Read(must(w.File()), card))
+		m := must.Value(lentpredictions.Read(must.Value(w.File()), card))
 		t.Run("by row", func(t *testing.T) {
 			checkModel(t, m, petals, ml.Properties{InProcess: true, Fast: true, Lendable: true})
 		})
@@ -155,7 +150,7 @@ func TestLentPredictionsConform(t *testing.T) {
 
 func TestModelPropertiesAreNotInferredFromModelCard(t *testing.T) {
 	t.Parallel()
-	undeclared := struct{ ml.Model }{must(train.New(t.Context(), dataset.Iris(), train.Options{Kind: "tree"}))}
+	undeclared := struct{ ml.Model }{must.Value(train.New(t.Context(), dataset.Iris(), train.Options{Kind: "tree"}))}
 	if got := ml.PropertiesOf(undeclared); got != (ml.Properties{}) || ml.IsBuiltIn(undeclared) {
 		t.Errorf("a model with the card of a tree has %+v, or counts as built in", got)
 	}
@@ -177,7 +172,7 @@ func (m declaring) Properties() ml.Properties { return m.properties }
 
 func TestPackSaysWhyAModelIsLeftOut(t *testing.T) {
 	t.Parallel()
-	knn := must(train.New(t.Context(), dataset.Iris(), train.Options{Kind: "knn"}))
+	knn := must.Value(train.New(t.Context(), dataset.Iris(), train.Options{Kind: "knn"}))
 	for want, m := range map[string]ml.Model{
 		"knn stores training rows": knn,
 		"runs in another program":  declaring{knn, ml.Properties{}},

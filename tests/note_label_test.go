@@ -8,6 +8,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"caucus/internal/must"
 )
 
 // mayLabel lists the source files that write the label of a note, and why.
@@ -46,8 +48,6 @@ func TestNotesAreLabelledOnlyByTerminalPackage(t *testing.T) {
 		return err
 	}
 	for _, root := range []string{"cluster", "cmd", "internal", "ml", "node"} {
-		if err := fs.WalkDir(os.DirFS("."), root, visit); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, fs.WalkDir(os.DirFS("."), root, visit))
 	}
 }

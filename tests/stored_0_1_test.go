@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/train"
 	"caucus/node/api"
@@ -26,9 +27,7 @@ func TestStoredModels(t *testing.T) {
 	born := []ml.Value{{}, ml.Text("2019-03-01"), ml.Text("2014-07-09")}
 	for _, file := range files {
 		b, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		model, err := train.Load(bytes.NewReader(b))
 		if err != nil {
 			t.Errorf("%s: %v", file, err)

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"caucus/cmd/caucus/agent"
+	"caucus/internal/must"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 	"caucus/tests/simulation/laptop"
@@ -56,7 +57,7 @@ func newOwner(t *simulation.T, name string, tables ...string) *owner {
 		h.Terminal.Interactive = false
 	}
 	for _, table := range tables {
-		o.write(filepath.Base(table), must(os.ReadFile(testdata(table))))
+		o.write(filepath.Base(table), must.Value(os.ReadFile(testdata(table))))
 	}
 	return o
 }
@@ -151,7 +152,7 @@ func await[T any](o *owner, path string, passes func(T) bool) T {
 			return reply
 		}
 		if time.Now().After(end) {
-			o.Fatalf("%s is still %s, %v\n%s", path, must(json.Marshal(reply)), err, o.Terminal())
+			o.Fatalf("%s is still %s, %v\n%s", path, must.Value(json.Marshal(reply)), err, o.Terminal())
 		}
 	}
 }
@@ -174,11 +175,11 @@ func contentOf(folder string) map[string]string {
 	files := map[string]string{}
 	err := filepath.WalkDir(folder, func(path string, entry fs.DirEntry, err error) error {
 		if err == nil && !entry.IsDir() {
-			files[path] = string(must(os.ReadFile(path)))
+			files[path] = string(must.Value(os.ReadFile(path)))
 		}
 		return err
 	})
-	return must(files, err)
+	return must.Value(files, err)
 }
 
 // watch returns a function which checks that no file of a node has changed since.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"caucus"
+	"caucus/internal/must"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 	"caucus/tests/simulation/laptop"
@@ -41,7 +42,7 @@ var restrictedNodes = []restrictedNode{
 // restoreRestricted gives a new owner one of the restricted nodes, and all tables that these use.
 func restoreRestricted(t *simulation.T, version, name string) *owner {
 	o := newOwner(t, name, "0.11.0/hives.csv", "0.11.0/visits.csv")
-	o.write("new.csv", must(os.ReadFile(testdata("0.11.0/new-hives.csv"))))
+	o.write("new.csv", must.Value(os.ReadFile(testdata("0.11.0/new-hives.csv"))))
 	return o.restore(version + "/restricted/" + name)
 }
 
@@ -260,7 +261,7 @@ func TestStoredInterruptedStartKeepsItsRestrictions(t *testing.T) {
 	for _, name := range []string{"ivy", "other"} { // the other node only has her table
 		simulation.RunCase(t, name, func(t *simulation.T) {
 			o := newOwner(t, "ivy").restore("0.11.0/state/nodes/ivy")
-			o.write("slow.csv", must(os.ReadFile(testdata("0.11.0/hives.csv"))))
+			o.write("slow.csv", must.Value(os.ReadFile(testdata("0.11.0/hives.csv"))))
 			for range 2 {
 				o.serve("--name", name, "--data", o.path("slow.csv"), "--label", "queen", "--model", "tree")
 				o.has(o.text("GET /settings"), `"drop":\["keeper","frames"\]`, `"groups":9`, `"here":true`, `"members-only":true`, `"lend":false`)
@@ -289,11 +290,11 @@ func restoreOrganiser(t *simulation.T, version, name string) (o *owner, hidden s
 	if name == "teacher" {
 		o.restore(version + "/state/nodes/teacher")
 		settings := "nodes/teacher/serve.yaml"
-		text := string(must(os.ReadFile(o.path(settings)))) // most have the table's name without a folder
+		text := string(must.Value(os.ReadFile(o.path(settings)))) // most have the table's name without a folder
 		o.write(settings, []byte(strings.Replace(text, "data: plants.csv", "data: "+o.path("plants.csv"), 1)))
 		return o, o.path("plants.csv")
 	}
-	lines := slices.Collect(bytes.Lines(must(os.ReadFile(testdata("0.11.0/plants.csv")))))
+	lines := slices.Collect(bytes.Lines(must.Value(os.ReadFile(testdata("0.11.0/plants.csv")))))
 	o.write("course.csv", bytes.Join(lines[:81], nil))
 	o.write("exam.csv", bytes.Join(slices.Concat(lines[:1], lines[81:]), nil))
 	return o.restore(version + "/restricted/examiner"), o.path("exam.csv")
@@ -305,7 +306,7 @@ func TestHiddenRowsOfAnUnopenedFolderAreNotExported(t *testing.T) {
 			simulation.RunCase(t, version+" "+name, func(t *simulation.T) {
 				o, hidden := restoreOrganiser(t, version, name)
 				defer o.watch(name)()
-				o.write("copy.csv", must(os.ReadFile(hidden)))
+				o.write("copy.csv", must.Value(os.ReadFile(hidden)))
 				flags := []string{"--label", "blooms", "--drop", "grower", "--model", "tree"}
 				for _, table := range []string{hidden, o.path("copy.csv")} {
 					_, err := o.Export("other", append(flags, table)...)
@@ -329,7 +330,7 @@ func TestStoredTestFileKeepsItsLeaderboard(t *testing.T) {
 		simulation.RunCase(t, version, func(t *simulation.T) {
 			o, _ := restoreOrganiser(t, version, "examiner")
 			for range 2 {
-				if got, want := o.serve().text("GET /report.csv"), must(os.ReadFile(testdata(version, "exam-marks.csv"))); got != string(want) {
+				if got, want := o.serve().text("GET /report.csv"), must.Value(os.ReadFile(testdata(version, "exam-marks.csv"))); got != string(want) {
 					t.Errorf("got\n%swant\n%s", got, want)
 				}
 			}

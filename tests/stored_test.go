@@ -21,6 +21,7 @@ import (
 	"caucus/cluster/state"
 	"caucus/cmd/caucus/migrate"
 	"caucus/cmd/caucus/settings"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/images"
 	"caucus/ml/train"
@@ -99,7 +100,7 @@ func (r release) path(file string) string { return "tests/testdata/" + r.version
 
 func (r release) features() (row api.Features) {
 	err := json.Unmarshal([]byte(r.row), &row)
-	return must(row, err)
+	return must.Value(row, err)
 }
 
 func TestFilesOfEarlierReleasesStillWork(t *testing.T) {
@@ -114,7 +115,7 @@ func TestFilesOfEarlierReleasesStillWork(t *testing.T) {
 }
 
 func (r release) checkModels(t *testing.T) {
-	files := must(filepath.Glob(r.path("models/*.caucus")))
+	files := must.Value(filepath.Glob(r.path("models/*.caucus")))
 	if len(files) != r.models {
 		t.Fatalf("there are %d model files, want %d", len(files), r.models)
 	}
@@ -125,7 +126,7 @@ func (r release) checkModels(t *testing.T) {
 			if !slices.Equal(got.Labels, want.Labels) ||
 				!slices.EqualFunc(got.Predictions, want.Predictions, func(a, b *float64) bool { return near(*a, *b) }) ||
 				!slices.EqualFunc(slices.Concat(got.Probabilities...), slices.Concat(want.Probabilities...), near) {
-				t.Errorf("got %s\nwant %s", must(json.Marshal(got)), must(json.Marshal(want)))
+				t.Errorf("got %s\nwant %s", must.Value(json.Marshal(got)), must.Value(json.Marshal(want)))
 			}
 		})
 	}
@@ -155,34 +156,34 @@ func (r release) checkTeam(t *simulation.T) {
 	if r.version == "0.4.0" { // 0.4.0 rounded the last date for the owner, too
 		delete(card, "columns")
 	}
-	if got := must(ana.Card(t.Context())); !contains(asJSON(got), card) {
-		t.Errorf("the card is %s", must(json.Marshal(got)))
+	if got := must.Value(ana.Card(t.Context())); !contains(asJSON(got), card) {
+		t.Errorf("the card is %s", must.Value(json.Marshal(got)))
 	}
 	if r.version != "0.2.0" { // no members.json is stored for 0.2.0
 		_, token, _ := strings.Cut(stored[api.Members](r.path("replies/members.json")).JoinLink, "#join=")
-		if link := must(ana.Members(t.Context())).JoinLink; !strings.HasSuffix(link, token) {
+		if link := must.Value(ana.Members(t.Context())).JoinLink; !strings.HasSuffix(link, token) {
 			t.Errorf("the link is %s now", link)
 		}
 	}
 	r.checkAnswer(t.T, ana)
 	o.awaitRight("ana", r.right, r.tested)
-	own := must(ana.Card(t.Context()))
+	own := must.Value(ana.Card(t.Context()))
 	fresh := api.Features{ByName: map[string]ml.Value{own.Columns[0].Name: ml.Number(70)}}
 	one := []api.Labelled{{Features: &fresh, Label: own.Labels[0]}}
-	if got := must(ana.AddLabels(t.Context(), one)); got.Used != r.labelled+1 || got.Given["ana"] != r.labelled+1 {
+	if got := must.Value(ana.AddLabels(t.Context(), one)); got.Used != r.labelled+1 || got.Given["ana"] != r.labelled+1 {
 		t.Errorf("with one more she has %+v, and had %d labelled rows", got, r.labelled)
 	}
 }
 
 func (r release) checkPack(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
-	packed := must(pack.Read(must(os.ReadFile(r.path("team.caucus")))))
+	packed := must.Value(pack.Read(must.Value(os.ReadFile(r.path("team.caucus")))))
 	n := nodetest.Start(t, node.Config{Model: packed})
 	got, want := r.predict(t, n.URL()), stored[api.Predictions](r.path("team.json"))
 	if !slices.Equal(got.Labels, want.Labels) || len(packed.View().Voters) != 2 {
 		t.Errorf("%d members say %q, want 2 that say %q", len(packed.View().Voters), got.Labels, want.Labels)
 	}
-	if card := fmt.Sprint(must(api.NewClient(n.URL(), "").Card(t.Context()))); !strings.Contains(card, r.told) || strings.Contains(card, r.hidden) {
+	if card := fmt.Sprint(must.Value(api.NewClient(n.URL(), "").Card(t.Context()))); !strings.Contains(card, r.told) || strings.Contains(card, r.hidden) {
 		t.Errorf("a stranger should see only the common words: %s", card)
 	}
 }
@@ -195,7 +196,7 @@ func TestStoredPackWithFixedWeights(t *testing.T) {
 
 func (r release) checkFixedWeights(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
-	packed := must(pack.Read(must(os.ReadFile(r.path("weighted.caucus")))))
+	packed := must.Value(pack.Read(must.Value(os.ReadFile(r.path("weighted.caucus")))))
 	n := nodetest.Start(t, node.Config{Model: packed})
 	got, want := r.predict(t, n.URL()), stored[api.Predictions](r.path("weighted.json"))
 	if !slices.EqualFunc(slices.Concat(got.Probabilities...), slices.Concat(want.Probabilities...), near) {
@@ -246,8 +247,8 @@ func TestStoredMembershipRecords(t *testing.T) {
 		Rotations  ledger.Chain
 		Departures ledger.Departures
 	}](format10.path("state/nodes/dana/membership.json"))
-	dana := must(state.Peek(format10.path("state/nodes/dana")))
-	ida := must(state.Peek(format10.path("state/nodes/ida")))
+	dana := must.Value(state.Peek(format10.path("state/nodes/dana")))
+	ida := must.Value(state.Peek(format10.path("state/nodes/ida")))
 	removal := records.Rotations.Head()
 	if !records.Rotations.IsValid() || removal.Author != dana.Key.ID() || len(removal.Removed) != 1 {
 		t.Errorf("dana should have removed one member: %+v", removal.Terms)
@@ -292,8 +293,8 @@ func TestStoredCardOfAnUnfitModel(t *testing.T) {
 }
 
 func TestStoredModelOfATimeSeriesHasRandomFolds(t *testing.T) {
-	file := must(os.ReadFile(format10.path("autocorrelated.caucus")))
-	if card := must(train.Load(bytes.NewReader(file))).Card(); card.ConsecutiveFolds || card.Tested == 0 {
+	file := must.Value(os.ReadFile(format10.path("autocorrelated.caucus")))
+	if card := must.Value(train.Load(bytes.NewReader(file))).Card(); card.ConsecutiveFolds || card.Tested == 0 {
 		t.Errorf("its card is %+v", card)
 	}
 }
@@ -315,13 +316,13 @@ func TestPreviousReleaseHasStoredFiles(t *testing.T) {
 // A pack of 0.3.0 does not say which words are rare, so only its owner sees them.
 func TestOldPackShowsCategoriesOnlyToOwner(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
-	packed := must(pack.Read(must(os.ReadFile("tests/testdata/0.3.0/team.caucus"))))
+	packed := must.Value(pack.Read(must.Value(os.ReadFile("tests/testdata/0.3.0/team.caucus"))))
 	n := nodetest.Start(t, node.Config{Model: packed})
 	password := nodetest.Password(n)
 	for password, sees := range map[string]bool{"": false, password: true} {
 		client := api.NewClient(n.URL(), password)
 		typo := api.Features{ByName: map[string]ml.Value{"km": ml.Number(3), "bike": ml.Text("carg")}}
-		card, answer := must(client.Card(t.Context())), must(client.Consensus(t.Context(), typo, api.Options{}))
+		card, answer := must.Value(client.Card(t.Context())), must.Value(client.Consensus(t.Context(), typo, api.Options{}))
 		if text := fmt.Sprint(card.Columns, answer.Notes); strings.Contains(text, "cargo") != sees {
 			t.Errorf("with the password %q: %s", password, text)
 		}
@@ -330,11 +331,11 @@ func TestOldPackShowsCategoriesOnlyToOwner(t *testing.T) {
 
 func TestGuestsSeeNoExactRangeOfAnOldPack(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
-	packed := must(pack.Read(must(os.ReadFile("tests/testdata/0.11.0/team.caucus"))))
+	packed := must.Value(pack.Read(must.Value(os.ReadFile("tests/testdata/0.11.0/team.caucus"))))
 	n := nodetest.Start(t, node.Config{Model: packed})
 	password := nodetest.Password(n)
 	for password, sees := range map[string]bool{"": false, password: true} {
-		card := must(api.NewClient(n.URL(), password).Card(t.Context()))
+		card := must.Value(api.NewClient(n.URL(), password).Card(t.Context()))
 		if mass := card.Columns[card.Find("mass")]; mass.HasRange() != sees {
 			t.Errorf("with the password %q: %+v", password, mass)
 		}
@@ -344,8 +345,8 @@ func TestGuestsSeeNoExactRangeOfAnOldPack(t *testing.T) {
 func TestStoredImageModel(t *testing.T) {
 	simulation.RunAlone(t, func(t *simulation.T) {
 		cy := newOwner(t, "cy").restore("0.5.0/state/nodes/cy").serve("--name", "cy", "--model-file", testdata("0.5.0/cups.caucus"))
-		dark := api.Features{List: ml.Row{ml.Text(images.Inline(must(os.ReadFile(testdata("0.5.0/dark.png")))))}}
-		if got := must(cy.API().Consensus(t.Context(), dark, api.Options{})); got.Label != "dark" {
+		dark := api.Features{List: ml.Row{ml.Text(images.Inline(must.Value(os.ReadFile(testdata("0.5.0/dark.png")))))}}
+		if got := must.Value(cy.API().Consensus(t.Context(), dark, api.Options{})); got.Label != "dark" {
 			t.Errorf("got %+v", got)
 		}
 		cy.awaitRight("cy", 2, 2)
@@ -361,11 +362,9 @@ func TestStoredImageModelStillDetectsFineTexture(t *testing.T) {
 		}
 	}
 	var file bytes.Buffer
-	if err := png.Encode(&file, stripes); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, png.Encode(&file, stripes))
 	asked := api.Features{List: ml.Row{ml.Text(images.Inline(file.Bytes()))}}
-	if got := must(n.Consensus(t.Context(), asked, api.Options{})); got.Label != "stripes" {
+	if got := must.Value(n.Consensus(t.Context(), asked, api.Options{})); got.Label != "stripes" {
 		t.Errorf("got %+v", got)
 	}
 }
@@ -380,7 +379,7 @@ func testLentModelNeverExpires(t *simulation.T) {
 		r.checkAnswer(t.T, r.startAna(ana))
 	}
 	ana.Stop()
-	if copies := must(filepath.Glob(ana.folder("ana") + "/lent/*")); len(copies) != 1 {
+	if copies := must.Value(filepath.Glob(ana.folder("ana") + "/lent/*")); len(copies) != 1 {
 		t.Errorf("the copies on the disk are %q", copies)
 	}
 	var names []string
@@ -396,7 +395,7 @@ func TestFolderOfALaterRelease(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		o := restoreRestricted(t, "0.11.0", "mona")
 		const file = "nodes/mona/secret.json"
-		o.write(file, bytes.Replace(must(os.ReadFile(o.path(file))), []byte(`"format":4`), []byte(`"format":99`), 1))
+		o.write(file, bytes.Replace(must.Value(os.ReadFile(o.path(file))), []byte(`"format":4`), []byte(`"format":99`), 1))
 		for _, flag := range []string{"--name", "--node"} {
 			o.has(fmt.Sprint(o.Serve(flag, "mona")), "was written by a newer Caucus")
 		}
@@ -413,7 +412,7 @@ func (r release) restoreAna(t *simulation.T, ben string, others map[string]strin
 	for name, seen := range others {
 		contacts = append(contacts, map[string]any{"id": strings.Repeat(name[:1], 32), "name": name, "seen": seen})
 	}
-	ana.write(file, must(json.Marshal(contacts)))
+	ana.write(file, must.Value(json.Marshal(contacts)))
 	return ana
 }
 
@@ -426,7 +425,7 @@ func (r release) startAna(ana *owner) *api.Client {
 func startWith(t *testing.T, file string) *api.Client {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	c := node.Config{StateRoot: t.TempDir(), For: api.ForAnyone}
-	c.Model = must(train.Load(bytes.NewReader(must(os.ReadFile(file)))))
+	c.Model = must.Value(train.Load(bytes.NewReader(must.Value(os.ReadFile(file)))))
 	c.DrainTimeout = time.Millisecond // no request is in flight when the test ends
 	n := nodetest.Start(t, c)
 	password := nodetest.Password(n)
@@ -436,19 +435,17 @@ func startWith(t *testing.T, file string) *api.Client {
 // predict asks a node the question that the release was asked.
 func (r release) predict(t *testing.T, url string) (got api.Predictions) {
 	t.Helper()
-	reply := must(http.Post(url+"/predict", "application/json", bytes.NewReader(must(os.ReadFile(r.path("question.json"))))))
+	reply := must.Value(http.Post(url+"/predict", "application/json", bytes.NewReader(must.Value(os.ReadFile(r.path("question.json"))))))
 	defer reply.Body.Close()
-	if err := json.NewDecoder(reply.Body).Decode(&got); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, json.NewDecoder(reply.Body).Decode(&got))
 	return got
 }
 
 // checkAnswer compares the votes of ana, and of the copy that ben lent, with those of that day.
 func (r release) checkAnswer(t *testing.T, ana *api.Client) {
 	t.Helper()
-	must(ana.Weights(t.Context())) // waits for the weights, which a single row does not
-	got, want := must(ana.Consensus(t.Context(), r.features(), api.Options{Wait: "all"})), stored[api.Consensus](r.path("replies/consensus.json"))
+	must.Value(ana.Weights(t.Context())) // waits for the weights, which a single row does not
+	got, want := must.Value(ana.Consensus(t.Context(), r.features(), api.Options{Wait: "all"})), stored[api.Consensus](r.path("replies/consensus.json"))
 	if got.Label != want.Label || !slices.EqualFunc(got.Votes, want.Votes, func(a, b api.Vote) bool {
 		return a.Node == b.Node && a.Probabilities[want.Label] == b.Probabilities[want.Label]
 	}) {
@@ -458,16 +455,9 @@ func (r release) checkAnswer(t *testing.T, ana *api.Client) {
 
 func near(a, b float64) bool { return math.Abs(a-b) < 1e-9 }
 
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
-}
-
 func stored[T any](file string) (value T) {
-	err := json.Unmarshal(must(os.ReadFile(file)), &value)
-	return must(value, err)
+	err := json.Unmarshal(must.Value(os.ReadFile(file)), &value)
+	return must.Value(value, err)
 }
 
 // contains reports whether JSON has all that the older one has.
@@ -489,6 +479,6 @@ func contains(now, old any) bool {
 }
 
 func asJSON(value any) (plain any) {
-	err := json.Unmarshal(must(json.Marshal(value)), &plain)
-	return must(plain, err)
+	err := json.Unmarshal(must.Value(json.Marshal(value)), &plain)
+	return must.Value(plain, err)
 }

@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"caucus/internal/must"
 )
 
 // Many readers are not native speakers.
@@ -45,7 +47,5 @@ func TestSentencesAreShort(t *testing.T) {
 		})
 		return nil
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 }

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"caucus/internal/must"
 )
 
 // directWrites match the calls that create or replace a file at any path, by the extension of the source file.
@@ -52,8 +54,6 @@ func TestUserFilesAreWrittenOnlyByOutputPackage(t *testing.T) {
 		return err
 	}
 	for _, root := range []string{"cluster", "cmd", "internal", "ml", "node", "python/caucus"} {
-		if err := fs.WalkDir(os.DirFS("."), root, visit); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, fs.WalkDir(os.DirFS("."), root, visit))
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"caucus/bench/goal"
+	"caucus/internal/must"
 	"caucus/tests/program"
 )
 
@@ -23,12 +24,8 @@ import (
 // measure the machine's cores.
 func TestCPUPerNode(t *testing.T) {
 	current, previous := filepath.Join(t.TempDir(), "caucus"), filepath.Join(t.TempDir(), program.Previous)
-	if err := program.Build(".", current); err != nil {
-		t.Fatal(err)
-	}
-	if err := program.BuildRelease(previous); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, program.Build(".", current))
+	must.NoError(t, program.BuildRelease(previous))
 	for _, size := range []int{60, 100} {
 		var seconds, ratios goal.Ratios
 		for range 3 {
@@ -78,13 +75,9 @@ func start(t *testing.T, binary, state string, size int, flags ...string) *node 
 	n := &node{exec.CommandContext(t.Context(), binary, flags...), make(chan string, 1), make(chan string, 1)}
 	n.Env = append(os.Environ(), "CAUCUS_STATE_DIR="+state)
 	output, err := n.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	n.Stderr = n.Stdout
-	if err := n.Start(); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, n.Start())
 	go n.watch(output, size)
 	return n
 }

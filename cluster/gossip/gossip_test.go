@@ -13,6 +13,7 @@ import (
 
 	"caucus/cluster/gossip"
 	"caucus/cluster/identity"
+	"caucus/internal/must"
 )
 
 // A member can send messages that unpack to a thousand times their size. They do not reach
@@ -94,9 +95,7 @@ func TestPrivatePackets(t *testing.T) {
 	config.ProbeInterval, config.GossipInterval, config.PushPullInterval = 0, 0, 0 // memberlist sends nothing by itself
 	config.RetransmitMult, config.ProbeTimeout, config.EnableCompression, config.LogOutput = 0, 1, false, io.Discard
 	list, err := memberlist.Create(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer list.Shutdown()
 	<-events // ana herself
 

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"caucus/cluster/identity"
+	"caucus/internal/must"
 )
 
 func TestParseLink(t *testing.T) {
@@ -51,13 +52,9 @@ func TestSecretsDoNotPrint(t *testing.T) {
 func TestCertificate(t *testing.T) {
 	key, token := identity.Generate(), identity.NewToken()
 	certificate, err := key.Certificate(token, 0, "ana", "0.2.0", 42)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	shown, err := x509.ParseCertificate(certificate.Certificate[0])
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	if shown.NotAfter.Year() > 1 {
 		t.Error("the certificate has a date, so a wrong clock could refuse it")
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"caucus/cluster/machine"
+	"caucus/internal/must"
 	"caucus/tests/simulation"
 )
 
@@ -49,9 +50,7 @@ func TestNgrokAgentStartsLater(t *testing.T) {
 func TestLocalURL(t *testing.T) {
 	for _, listen := range []string{":0", "127.0.0.1:0"} {
 		l, err := net.Listen("tcp", listen)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		defer l.Close()
 		c, err := net.Dial("tcp", strings.TrimPrefix(localURL(machine.This(), l.Addr()), "http://"))
 		if err != nil {

@@ -17,6 +17,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/cluster/replog"
+	"caucus/internal/must"
 )
 
 type handler = func(context.Context, identity.ID, []byte) ([]byte, error)
@@ -118,9 +119,7 @@ func (r *replica) append(payload string) {
 	r.net.mu.Lock()
 	audience := slices.Collect(maps.Keys(r.net.replicas))
 	r.net.mu.Unlock()
-	if err := r.Append(audience, []byte(payload)); err != nil {
-		r.net.t.Fatal(err)
-	}
+	must.NoError(r.net.t, r.Append(audience, []byte(payload)))
 }
 
 func (r *replica) payloads() (all []string) {

@@ -15,6 +15,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
+	"caucus/internal/must"
 )
 
 // A peer is a Manager that echoes the topic "vote", inline unless the question is "slow".
@@ -55,9 +56,7 @@ func connectedPeers(t *testing.T) (ana, bo *peer) {
 	token := identity.NewToken()
 	ana, bo = newPeer(t, token), newPeer(t, token)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer l.Close()
 	var accepting sync.WaitGroup
 	accepting.Go(func() {

@@ -15,6 +15,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/session"
 	"caucus/cluster/state"
+	"caucus/internal/must"
 	"caucus/tests/simulation"
 )
 
@@ -29,9 +30,7 @@ func (openMembership) Offer(identity.ID) []byte { return []byte("the next token"
 
 func TestPeerWithAnotherProtocolGetsNothingAfterTheHandshake(t *testing.T) {
 	folder, err := state.OpenFolder(t.TempDir(), "ben")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer folder.Close()
 	token, _ := folder.Token()
 	const here = ", and this node has " + caucus.Version + ". "
@@ -48,9 +47,7 @@ func TestPeerWithAnotherProtocolGetsNothingAfterTheHandshake(t *testing.T) {
 		{"without protocol names", "", nil, token, "ana has an older Caucus" + here + "ana must update"},
 	} {
 		certificate, err := identity.Generate().Certificate(c.token, 1, "ana", c.program, 1)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		config := &tls.Config{
 			Certificates: []tls.Certificate{certificate}, ClientAuth: tls.RequireAnyClientCert, NextProtos: c.protocols,
 			InsecureSkipVerify: true, SessionTicketsDisabled: true,
@@ -66,9 +63,7 @@ func TestPeerWithAnotherProtocolGetsNothingAfterTheHandshake(t *testing.T) {
 			calling.Go(func() { call(m, own) })
 			ana := side(theirs, config)
 			defer theirs.Close()
-			if err := ana.HandshakeContext(t.Context()); err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, ana.HandshakeContext(t.Context()))
 			if n, err := ana.Read(make([]byte, 1)); n > 0 || err != io.EOF {
 				t.Errorf("ana has read %d bytes, and %v", n, err)
 			}
@@ -102,9 +97,7 @@ func startManager(t *simulation.T, p *simulation.Process, token identity.Token) 
 // startHub is startManager for a node that takes calls on port 5001.
 func startHub(t *simulation.T, p *simulation.Process, token identity.Token) *session.Manager {
 	l, err := p.Listen(":5001")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	hub := startManager(t, p, token)
 	go func() {
 		for conn, err := l.Accept(); err == nil; conn, err = l.Accept() {
@@ -122,9 +115,7 @@ func TestCheckEndsOnlyASilentSession(t *testing.T) {
 			hub := startHub(t, ana.Start(), token)
 			caller := startManager(t, bo.Start(), token)
 			hubID, _, err := caller.Join(t.Context(), ana.Address().String()+":5001", session.Credential{Token: token})
-			if err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, err)
 			sessionsAfterCheck := func() int {
 				synctest.Wait()
 				hub.Check(0, timeout)
@@ -155,9 +146,7 @@ func TestMoveEndsASilentSessionThatWasCongested(t *testing.T) {
 		startHub(t, ana.Start(), token)
 		caller := startManager(t, bo.Start(), token)
 		hubID, _, err := caller.Join(t.Context(), ana.Address().String()+":5001", session.Credential{Token: token})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		t.Delay(ana, bo, 2*time.Second)
 		caller.CheckPeer(hubID, 0, 2*timeout)
 		time.Sleep(timeout)

@@ -7,6 +7,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
+	"caucus/internal/must"
 )
 
 func TestFolder(t *testing.T) {
@@ -14,9 +15,7 @@ func TestFolder(t *testing.T) {
 	open := func(want string) *state.Folder {
 		t.Helper()
 		f, err := state.OpenFolder(root, "ana")
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		if f.Name() != want {
 			t.Errorf("got the name %q, want %q", f.Name(), want)
 		}
@@ -29,9 +28,7 @@ func TestFolder(t *testing.T) {
 		t.Error("two nodes have the same key")
 	}
 	token := identity.NewToken()
-	if err := first.SetToken(token, 7); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, first.SetToken(token, 7))
 	first.Close()
 	first = open("ana")
 	if got, number := first.Token(); got != token || number != 7 || first.Key().ID() != id {
@@ -53,9 +50,7 @@ func TestFolder(t *testing.T) {
 // A new node renames the folder while a call of the old node may still read the name. This test needs -race.
 func TestRenameWhileInUse(t *testing.T) {
 	f, err := state.OpenFolder(t.TempDir(), "ana")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer f.Close()
 	read := make(chan string, 1)
 	go func() { read <- f.Name() }()

@@ -5,11 +5,11 @@ import (
 	"io/fs"
 	"maps"
 	"math"
-	"os"
 	"sync/atomic"
 	"testing"
 
 	"caucus/cluster/state"
+	"caucus/internal/must"
 )
 
 type scores = map[string]float64
@@ -32,9 +32,7 @@ func TestFileLoad(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			dir := state.Dir(t.TempDir())
 			if test.text != nil {
-				if err := os.WriteFile(dir.Path("scores.json"), test.text, 0o600); err != nil {
-					t.Fatal(err)
-				}
+				must.WriteFile(t, dir.Path("scores.json"), test.text)
 			}
 			got, err := scoresFile.Load(dir)
 			if !maps.Equal(got, test.want) || !errors.Is(err, test.wantErr) {
@@ -73,12 +71,8 @@ func TestFileSave(t *testing.T) {
 				return state.Replace(path, data)
 			})
 			folder, err := disk.OpenFolder(t.TempDir(), "ana")
-			if err != nil {
-				t.Fatal(err)
-			}
-			if err := test.save(folder, scores{"ana": 1}); err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, err)
+			must.NoError(t, test.save(folder, scores{"ana": 1}))
 
 			isFull.Store(test.isFull)
 			err = test.save(folder, scores{"ana": test.score})

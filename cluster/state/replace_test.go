@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"caucus/cluster/state"
+	"caucus/internal/must"
 )
 
 func TestOpenFolderRemovesLeftoverTempFiles(t *testing.T) {
@@ -18,18 +19,12 @@ func TestOpenFolderRemovesLeftoverTempFiles(t *testing.T) {
 		"labels.jsonl.1":        true,
 		"labels.jsonl.20260131": true,
 	}
-	if err := os.Mkdir(filepath.Join(root, "ana"), 0o700); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, os.Mkdir(filepath.Join(root, "ana"), 0o700))
 	for name := range stays {
-		if err := os.WriteFile(filepath.Join(root, "ana", name), []byte("{}"), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		must.WriteFile(t, filepath.Join(root, "ana", name), "{}")
 	}
 	folder, err := state.OpenFolder(root, "ana")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer folder.Close()
 	for name, want := range stays {
 		if _, err := os.Stat(folder.Path(name)); (err == nil) != want {
@@ -48,9 +43,7 @@ func TestAFailedWriteNamesTheFile(t *testing.T) {
 
 func TestWriteOrRetryEventuallyWritesLatestContent(t *testing.T) {
 	folder, err := state.OpenFolder(t.TempDir(), "ana")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer folder.Close()
 	for _, err := range []error{
 		folder.WriteOrRetry("later/kept", []byte("old")),
@@ -63,9 +56,7 @@ func TestWriteOrRetryEventuallyWritesLatestContent(t *testing.T) {
 		}
 	}
 	folder.Remove("later/removed")
-	if err := os.Mkdir(folder.Path("later"), 0o700); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, os.Mkdir(folder.Path("later"), 0o700))
 	for late := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
 		if text, _ := os.ReadFile(folder.Path("later/kept")); string(text) == "new" {
 			break

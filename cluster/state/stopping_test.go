@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"caucus/cluster/state"
+	"caucus/internal/must"
 )
 
 func TestOpenFolderWaitsOnlyForStoppingLockHolder(t *testing.T) {
@@ -13,9 +14,7 @@ func TestOpenFolderWaitsOnlyForStoppingLockHolder(t *testing.T) {
 		root := t.TempDir()
 		open := func(want string) *state.Folder {
 			folder, err := state.OpenFolder(root, "ana")
-			if err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, err)
 			if folder.Name() != want {
 				t.Errorf("opened %s, want %s", folder.Name(), want)
 			}

@@ -8,6 +8,8 @@ import (
 	"os/exec"
 	"testing"
 	"time"
+
+	"caucus/internal/must"
 )
 
 // The test starts itself as a node, which starts it as the program. Both hold a pipe, which ends with them.
@@ -22,9 +24,7 @@ func TestTunnelProcessExitsWhenNodeIsKilled(t *testing.T) {
 		program := self("program")
 		program.Stdout = os.Stdout
 		wait, err := startChild(program)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		fmt.Println("open")
 		t.Fatal(wait())
 	case "program":
@@ -33,12 +33,8 @@ func TestTunnelProcessExitsWhenNodeIsKilled(t *testing.T) {
 	}
 	node := self("node")
 	printed, err := node.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := node.Start(); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
+	must.NoError(t, node.Start())
 	defer node.Wait()
 	line, _ := bufio.NewReader(printed).ReadString('\n')
 	node.Process.Kill()

@@ -12,6 +12,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"caucus/internal/must"
 )
 
 // The stand-ins print what the programs do. No real one is in the path.
@@ -60,9 +62,7 @@ func TestNgrokAndCloudflaredSubprocesses(t *testing.T) {
 func standIn(t *testing.T, script string) (file string) {
 	file = filepath.Join(t.TempDir(), "cloudflared")
 	t.Setenv("PATH", filepath.Dir(file))
-	if err := os.WriteFile(file, []byte("#!/bin/sh\n"+script), 0o700); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, os.WriteFile(file, []byte("#!/bin/sh\n"+script), 0o700))
 	return file
 }
 
@@ -96,20 +96,14 @@ func TestTunnelProcessExitsWhenNodeIsKilled(t *testing.T) {
 		return
 	}
 	file := standIn(t, `exec 3>"$0.pipe"`+"\n"+hasAddress+connects+stays)
-	if err := syscall.Mkfifo(file+".pipe", 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, syscall.Mkfifo(file+".pipe", 0o600))
 	node := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
 	node.Env = append(os.Environ(), "AS_NODE=1", "TMPDIR="+t.TempDir())
 	node.StdinPipe()
 	printed, _ := node.StdoutPipe()
-	if err := node.Start(); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, node.Start())
 	pipe, err := os.Open(file + ".pipe")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer pipe.Close()
 	printed.Read(make([]byte, 1))
 	node.Process.Kill()

@@ -17,6 +17,7 @@ import (
 	"golang.org/x/crypto/ssh"
 
 	"caucus/cluster/tunnel"
+	"caucus/internal/must"
 )
 
 // A lab is OpenSSH's server on this machine, with its keys in a folder of the test.
@@ -30,9 +31,7 @@ func newLab(t *testing.T, options ...string) lab {
 	}
 	os.MkdirAll("/run/sshd", 0o755) // sshd wants it if it runs as root
 	me, err := user.Current()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	listener := listen(t)
 	l := lab{t.TempDir(), listener.Addr().String(), me.Username}
 	l.keygen(t, "-t", "ed25519", "-N", "", "-f", "host")
@@ -58,9 +57,7 @@ func newLab(t *testing.T, options ...string) lab {
 
 func listen(t *testing.T) net.Listener {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return listener
 }
 
@@ -81,9 +78,7 @@ func (l lab) authorize(t *testing.T) tunnel.Config {
 	refused := open(t, c)
 	_, line, _ := strings.Cut(says(t, refused, "authorized_keys"), "\n")
 	refused.Close()
-	if err := os.WriteFile(filepath.Join(l.dir, "authorized_keys"), []byte(line+"\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, filepath.Join(l.dir, "authorized_keys"), line+"\n")
 	return c
 }
 
@@ -97,14 +92,10 @@ func TestTheKeyOpensTheTunnelAndNothingElse(t *testing.T) {
 	client, err := ssh.Dial("tcp", l.address, &ssh.ClientConfig{
 		User: l.user, Auth: []ssh.AuthMethod{ssh.PublicKeys(key)}, HostKeyCallback: ssh.InsecureIgnoreHostKey(),
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer client.Close()
 	session, err := client.NewSession()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	if out, err := session.Output("echo it runs"); err == nil || strings.Contains(string(out), "it runs") {
 		t.Errorf("the key runs a command: %q, %v", out, err)
 	}
@@ -129,9 +120,7 @@ func TestARenewedCertificateIsTheSameServer(t *testing.T) {
 	// 0.3.0 kept the fingerprint of the whole certificate.
 	text, _ := os.ReadFile(filepath.Join(l.dir, "host-cert.pub"))
 	certificate, _, _, _, err := ssh.ParseAuthorizedKey(text)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	kept, _ := json.Marshal(map[string]string{l.address: ssh.FingerprintSHA256(certificate)})
 	c.Folder.Write("tunnel-servers.json", kept)
 	for serial := 2; serial <= 3; serial++ {

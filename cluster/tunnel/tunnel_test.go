@@ -15,14 +15,13 @@ import (
 	"caucus/cluster/state"
 	"caucus/cluster/tunnel"
 	"caucus/cluster/tunnel/tunneltest"
+	"caucus/internal/must"
 )
 
 // config returns the settings for a tunnel to a web server, which says back what it is sent.
 func config(t *testing.T, server string) tunnel.Config {
 	folder, err := state.OpenFolder(t.TempDir(), "ana")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
 		w.Write(body)
@@ -35,9 +34,7 @@ func config(t *testing.T, server string) tunnel.Config {
 func open(t *testing.T, c tunnel.Config) *tunnel.Tunnel {
 	t.Helper()
 	opened, err := tunnel.Open(t.Context(), c)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	t.Cleanup(func() { opened.Close() })
 	return opened
 }
@@ -68,9 +65,7 @@ func visit(t *testing.T, opened *tunnel.Tunnel) string {
 	sent := strings.Repeat("row", 1<<20)
 	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 	reply, err := client.Post(url, "text/plain", strings.NewReader(sent))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer reply.Body.Close()
 	if got, err := io.ReadAll(reply.Body); string(got) != sent {
 		t.Errorf("%d of %d bytes came back: %v", len(got), len(sent), err)
@@ -142,9 +137,7 @@ func TestTunnelURLIsParsedFromServerOutput(t *testing.T) {
 func TestSilentServer(t *testing.T) {
 	t.Parallel()
 	silent, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer silent.Close()
 	c := config(t, silent.Addr().String())
 	c.Timeout = 50 * time.Millisecond

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/algorithms"
 )
 
@@ -29,14 +30,10 @@ func TestCorruptModelIsRejectedOrStillPredicts(t *testing.T) {
 
 func damageModel(t *testing.T, kind string, small map[string]float64, d algorithms.Data) {
 	m, err := algorithms.Fit(t.Context(), kind, d, algorithms.Options{Params: small})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	saved, _ := json.Marshal(m)
 	var file any
-	if err := json.Unmarshal(saved, &file); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, json.Unmarshal(saved, &file))
 	refused := 0
 	damage(&file, rand.New(rand.NewPCG(1, 1)), func() {
 		b, _ := json.Marshal(file)

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/algorithms"
 )
 
@@ -41,9 +42,7 @@ func TestLinearFitsNonlinearTargetWithKnots(t *testing.T) {
 	}
 	for knots, want := range []float64{25, 5} {
 		m, err := algorithms.Fit(t.Context(), "linear", d, algorithms.Options{Params: map[string]float64{"n_knots": float64(knots)}})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		if got := m.Predict([][]float64{{-5}}, nil)[0][0]; !(math.Abs(got-want) < 2) {
 			t.Errorf("%d knots: got %.1f, want %v", knots, got, want)
 		}

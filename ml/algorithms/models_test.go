@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/algorithms"
 )
 
@@ -40,9 +41,7 @@ func made(rows int, share float64) algorithms.Data {
 func fit(t *testing.T, kind string, d algorithms.Data) algorithms.Classifier {
 	t.Helper()
 	m, err := algorithms.Fit(t.Context(), kind, d, algorithms.Options{Seed: 1})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return m
 }
 
@@ -91,13 +90,9 @@ func TestEveryClassifierFitsReloadsAndIsDeterministic(t *testing.T) {
 func sameWhenLoaded(t *testing.T, kind string, m algorithms.Classifier, d algorithms.Data) [][]float64 {
 	t.Helper()
 	saved, err := json.Marshal(m)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	loaded, err := algorithms.Load(kind, saved)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	x := append([][]float64{{math.NaN(), math.NaN(), math.NaN()}, {1e300, 99, -1e300}, {0, -1, 0}}, d.X...)
 	words := append(make([][]string, len(x)-len(d.X)), d.Words...)
 	if d.Words == nil {

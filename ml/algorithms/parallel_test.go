@@ -6,6 +6,7 @@ import (
 	"sync"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/algorithms"
 )
 
@@ -45,9 +46,7 @@ func TestBoostingSplitsALargeTableInParallel(t *testing.T) {
 		d.X[i] = slices.Repeat(row, 40)
 	}
 	m, err := algorithms.Fit(t.Context(), "boost", d, algorithms.Options{Seed: 1, Params: map[string]float64{"max_iter": 10}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	if a, b := found(m, d, 0), found(m, d, 1); a < 0.8 || b < 0.8 {
 		t.Errorf("it finds %.2f and %.2f of the labels", a, b)
 	}

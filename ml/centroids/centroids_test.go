@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
@@ -28,9 +29,7 @@ func TestCentroidsMatchPythonReference(t *testing.T) {
 	if err == nil {
 		err = json.Unmarshal(b, &cases)
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	for n, c := range cases {
 		var csv strings.Builder
 		for j := range c.Rows[0] {
@@ -134,9 +133,7 @@ func TestMeanRowSpellsDatesAsTheTableDoes(t *testing.T) {
 func read(t *testing.T, file string, o dataset.Options) *dataset.Dataset {
 	t.Helper()
 	table, err := dataset.Read(strings.NewReader(file), o)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return table
 }
 
@@ -151,9 +148,7 @@ func TestCentroidsMatchRedactedCardAndIdentifyTable(t *testing.T) {
 	s := centroids.FromDataset(table, 0, card)
 	var sent centroids.Set
 	b, _ := json.Marshal(s)
-	if err := cmp.Or(json.Unmarshal(b, &sent), sent.Check(card.Redacted(0))); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, cmp.Or(json.Unmarshal(b, &sent), sent.Check(card.Redacted(0))))
 	mean := sent.MeanRow(sent.ColumnsOf(card.Redacted(0)), s.ClusterOf(1))
 	if weight, _ := mean[1].Number(); math.Abs(weight-210.5) > 2.2 || len(sent.Means[0]) != 3 {
 		t.Errorf("a member reads %v in %s", mean, b)
@@ -276,9 +271,7 @@ func TestCentroidMinimumSizeCountsPersonsNotRows(t *testing.T) {
 		csv += fmt.Sprintf("%d,%d,%.2f,%s,%d\n", patient, 30+patient, float64(60+patient*7%40)+float64(i)/100, lab, patient%2)
 	}
 	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Drop: []string{"patient"}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	card := ml.Card{Columns: table.Columns}
 	s := centroids.FromDataset(table, 5, card)
 	patients := make([][]int, len(s.Rows))

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
@@ -30,9 +31,7 @@ func TestStoredCentroidsMatchTheirTable(t *testing.T) {
 		t.Run(c.release, func(t *testing.T) {
 			dir := filepath.Join("../../tests/testdata", c.release)
 			table, err := dataset.Open(filepath.Join(dir, c.file), dataset.Options{Label: c.target, Drop: c.drop})
-			if err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, err)
 			own := centroids.FromDataset(table, c.minRows, ml.Card{Columns: table.Columns})
 			stored := storedSet(t, filepath.Join(dir, "state/nodes/ana/cards.json"), c.kind)
 			if !own.SameTable(stored) || !stored.SameTable(own) {
@@ -63,9 +62,7 @@ func TestStoredCentroidsMatchTableWithSparseColumn(t *testing.T) {
 			}
 			table := read(t, csv, dataset.Options{})
 			stored := &centroids.Set{Rows: []int{6, 6, 6, 6}}
-			if err := json.Unmarshal([]byte(c.means), &stored.Means); err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, json.Unmarshal([]byte(c.means), &stored.Means))
 			if own := centroids.FromDataset(table, 5, ml.Card{Columns: table.Columns}); !own.SameTable(stored) {
 				t.Errorf("%v does not match %v", stored.Means, own.Means)
 			}
@@ -76,18 +73,14 @@ func TestStoredCentroidsMatchTableWithSparseColumn(t *testing.T) {
 func storedSet(t *testing.T, file, kind string) *centroids.Set {
 	t.Helper()
 	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	var cards map[string]struct {
 		Card struct {
 			Kind    string
 			Summary *centroids.Set
 		}
 	}
-	if err := json.Unmarshal(text, &cards); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, json.Unmarshal(text, &cards))
 	for _, saved := range cards {
 		if saved.Card.Kind == kind {
 			return saved.Card.Summary

@@ -10,6 +10,7 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	_ "caucus/ml/tablefile/parquetfile"
@@ -22,9 +23,7 @@ func readLines(t *testing.T, header string, rows int, line func(i int) string) (
 		lines = append(lines, line(i))
 	}
 	d, err := dataset.Read(strings.NewReader(strings.Join(lines, "\n")), dataset.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return d, strings.Join(d.Notes, "\n")
 }
 
@@ -33,13 +32,9 @@ func TestARangeIndexIsAnIDButNoTrainingData(t *testing.T) {
 	open := func(metadata string, o dataset.Options) *dataset.Dataset {
 		path := filepath.Join(t.TempDir(), "sales.parquet")
 		rows := []struct{ Price, Sold int }{{5, 0}, {9, 1}, {5, 1}}
-		if err := parquet.WriteFile(path, rows, parquet.KeyValueMetadata("pandas", metadata)); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, parquet.WriteFile(path, rows, parquet.KeyValueMetadata("pandas", metadata)))
 		d, err := dataset.Open(path, o)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		return d
 	}
 	const index = `{"index_columns": [{"kind": "range", "name": "ticket", "start": 500, "stop": 503, "step": 1}]}`

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 )
 
@@ -37,9 +38,7 @@ func TestCopiesOfTargetAreFoundInAnyCoding(t *testing.T) {
 				csv += fmt.Sprintf("%v,%v,%v\n", random.Float64(), c.feature(price), c.target(price))
 			}
 			table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "target"})
-			if err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, err)
 			want := map[bool]string{true: "[feature]", false: "[]"}[c.isCopy]
 			if got := fmt.Sprint(table.CopiesOfTarget(true)); got != want {
 				t.Errorf("got %s, want %s", got, want)

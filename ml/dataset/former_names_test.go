@@ -2,11 +2,11 @@ package dataset_test
 
 import (
 	"maps"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 	"caucus/ml/tablefile"
 )
@@ -27,9 +27,7 @@ func TestFormerNames(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			path := filepath.Join(t.TempDir(), "table.csv")
 			text := c.first + "\n" + strings.Repeat("4.9,3.1,0\n6.2,2.2,1\n", 10)
-			if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-				t.Fatal(err)
-			}
+			must.WriteFile(t, path, text)
 			if got := dataset.FormerNames(path, tablefile.Layout{}); !maps.Equal(got, c.want) {
 				t.Errorf("got %v, want %v", got, c.want)
 			}

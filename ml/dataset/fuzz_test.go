@@ -9,6 +9,7 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 	_ "caucus/ml/tablefile/xlsxfile"
 )
@@ -59,9 +60,7 @@ func FuzzTableBytes(f *testing.F) {
 // workbookParts returns the files inside a small .xlsx file.
 func workbookParts(f *testing.F) map[string][]byte {
 	check := func(err error) {
-		if err != nil {
-			f.Fatal(err)
-		}
+		must.NoError(f, err)
 	}
 	book := excelize.NewFile()
 	defer book.Close()

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 )
 
@@ -57,13 +58,9 @@ func openPictures(t *testing.T, files fstest.MapFS, path string, o dataset.Optio
 	t.Chdir(t.TempDir())
 	var packed bytes.Buffer
 	z := zip.NewWriter(&packed)
-	if err := cmp.Or(z.AddFS(files), z.Close(), os.WriteFile("set.zip", packed.Bytes(), 0o600), os.CopyFS("set", files)); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, cmp.Or(z.AddFS(files), z.Close(), os.WriteFile("set.zip", packed.Bytes(), 0o600), os.CopyFS("set", files)))
 	table, err := dataset.Open(path, o)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return table, strings.Join(table.Notes, "\n")
 }
 

@@ -5,15 +5,14 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 )
 
 func TestTheSameTableHasTheSameKeys(t *testing.T) {
 	keys := func(csv string, drop ...string) []uint64 {
 		table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "ill", Drop: drop})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		return slices.Sorted(slices.Values(table.Keys()))
 	}
 	const csv = "age,dose,ill\n20,1.5,True\n30,,False\n30,,False\n40,2,True\n"

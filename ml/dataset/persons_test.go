@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 )
 
@@ -21,9 +22,7 @@ func TestADroppedIDStillGroupsItsRows(t *testing.T) {
 	for name, isPerson := range map[string]bool{"subject": true, "MRN": true, "record_id": true, "tree": false} {
 		t.Run(name, func(t *testing.T) {
 			table, err := dataset.Read(strings.NewReader(name+",age,pulse,ill\n"+rows), dataset.Options{Drop: []string{name}})
-			if err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, err)
 			if table.Units == nil || table.Units[0] != table.Units[7] || table.Units[7] == table.Units[8] {
 				t.Errorf("the groups are %v", table.Units)
 			}
@@ -46,9 +45,7 @@ func visits() string {
 func TestExplicitPersonColumnAlwaysGroupsRows(t *testing.T) {
 	for _, drop := range [][]string{nil, {"case"}} {
 		table, err := dataset.Read(strings.NewReader(visits()), dataset.Options{Label: "ill", Person: "Case", Drop: drop})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		for i := range 36 {
 			if want := int32(i % 12); table.Persons[i] != want || table.Units[i] != want {
 				t.Errorf("drop %v: row %d has the person %d and the group %d", drop, i, table.Persons[i], table.Units[i])
@@ -86,9 +83,7 @@ func TestAPossibleIDGetsANoteButAMeasurementDoesNot(t *testing.T) {
 			}
 		}
 		table, err := dataset.Read(strings.NewReader(rows), dataset.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		if asks := strings.Contains(fmt.Sprint(table.Notes), `for new values of "nr"`); asks != isID || table.Units != nil {
 			t.Errorf("id %t: the notes are %q, and the groups %v", isID, table.Notes, table.Units)
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 )
@@ -23,9 +24,7 @@ func clinic(t *testing.T, header string, o dataset.Options, cells func(row int) 
 		rows += fmt.Sprintf("%s,%s,%.2f,%d\n", cells(row), town, 60+40*random.Float64(), random.IntN(2))
 	}
 	table, err := dataset.Read(strings.NewReader(rows), o)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return table
 }
 
@@ -172,9 +171,7 @@ func TestAnIDWhoseRowsShareTheirTargetIsAPersonUnlessItNamesAThing(t *testing.T)
 			}
 		}
 		table, err := dataset.Read(strings.NewReader(rows), dataset.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		if isFeature := table.Columns[0].Name == name; isFeature == isPerson || (table.PersonsFrom() == name) != isPerson {
 			t.Errorf("%s: the features are %v, and the persons come from %q", name, ml.Names(table.Columns), table.PersonsFrom())
 		}

@@ -9,23 +9,21 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"caucus/internal/must"
 )
 
 // inFolder makes empty files in a new working directory.
 func inFolder(t *testing.T, names string) {
 	t.Chdir(t.TempDir())
 	for name := range strings.FieldsSeq(names) {
-		if err := os.MkdirAll(filepath.Dir(name), 0o700); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, os.MkdirAll(filepath.Dir(name), 0o700))
 		write(t, name, "")
 	}
 }
 
 func write(t *testing.T, name, content string) {
-	if err := os.WriteFile(name, []byte(content), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, name, content)
 }
 
 func show(files []File) string {

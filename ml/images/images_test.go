@@ -17,6 +17,7 @@ import (
 	"golang.org/x/image/bmp"
 	"gonum.org/v1/gonum/floats"
 
+	"caucus/internal/must"
 	"caucus/ml"
 )
 
@@ -40,9 +41,7 @@ func encode(t testing.TB, format string, picture image.Image) []byte {
 		"gif":  func() error { return gif.Encode(&file, picture, nil) },
 		"bmp":  func() error { return bmp.Encode(&file, picture) },
 	}
-	if err := encoders[format](); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, encoders[format]())
 	return file.Bytes()
 }
 
@@ -74,9 +73,7 @@ func read(t *testing.T, file []byte) (look []float64, pixels image.Image) {
 	if err == nil {
 		pixels, _, err = image.Decode(bytes.NewReader(p.pixels))
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	if bytes.Contains(p.pixels, []byte(place)) {
 		t.Error("the place is passed on")
 	}

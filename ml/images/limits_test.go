@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"caucus/internal/must"
 )
 
 func segment(marker byte, content ...byte) []byte {
@@ -77,9 +79,7 @@ func TestDecoderMemoryStaysWithinEstimate(t *testing.T) {
 
 func TestUntrustedDecodesDoNotBlockTrustedOnes(t *testing.T) {
 	file := encode(t, "png", flag(8, 8))
-	if err := untrustedSem.Acquire(t.Context(), 1); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, untrustedSem.Acquire(t.Context(), 1))
 	defer untrustedSem.Release(1)
 	read(t, file)
 	ctx, leave := context.WithCancel(Untrusted(t.Context()))

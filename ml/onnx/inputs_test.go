@@ -3,6 +3,7 @@ package onnx_test
 import (
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/onnx"
 	"caucus/ml/table"
@@ -21,9 +22,7 @@ func TestCellsMatchTheStringsOfTheGraph(t *testing.T) {
 		11, message(1, "X", 2, message(1, message(1, 8, 2, message(1, message(), 1, message(1, 1))))),
 		12, message(1, "Y")))
 	m, err := onnx.Load(file, onnx.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	for cell, want := range map[string]int{" pro": 1, "NA": 1, "?": 1, "1.0": 1, "1": 1, "pro": 0, "": 0, "null": 0} {
 		if p := predict(t, m, ml.Row{table.Form{Text: true}.Cell(cell)})[0]; p.Label != want || p.Abstain != "" {
 			t.Errorf("%q: got %+v, want the class %d", cell, p, want)

@@ -15,6 +15,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/onnx"
 )
@@ -28,36 +29,26 @@ func testdata(t testing.TB, name string) []byte {
 func unzip(t testing.TB, path, name string) []byte {
 	t.Helper()
 	files, err := zip.OpenReader(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer files.Close()
 	f, err := files.Open(name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	b, err := io.ReadAll(f)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return b
 }
 
 func load(t testing.TB, file []byte, o onnx.Options) *onnx.Model {
 	t.Helper()
 	m, err := onnx.Load(file, o)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return m
 }
 
 func predict(t testing.TB, m ml.Model, rows ...ml.Row) []ml.Prediction {
 	t.Helper()
 	answers, err := m.Predict(t.Context(), rows)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return answers
 }
 
@@ -68,9 +59,7 @@ func TestClassifierPredictionsMatchPython(t *testing.T) {
 		Labels        []any
 		Probabilities [][]float64 // nil if the model gives only scores
 	}
-	if err := json.Unmarshal(testdata(t, "expected.json"), &models); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, json.Unmarshal(testdata(t, "expected.json"), &models))
 	delete(models, "iris_neighbours") // see TestUnsupportedFilesAreRejectedWithAReason
 	for name, want := range models {
 		t.Run(name, func(t *testing.T) {
@@ -184,9 +173,7 @@ func TestUnsupportedModelIsNotReportedAsDamaged(t *testing.T) {
 func TestJSONModelVariantsLoadOrAreRejected(t *testing.T) {
 	file := string(testdata(t, "xgboost_wine.json"))
 	var indented bytes.Buffer
-	if err := json.Indent(&indented, []byte(file), "", " "); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, json.Indent(&indented, []byte(file), "", " "))
 	for _, test := range []struct{ name, file, problem string }{
 		{"indented", indented.String(), ""},
 		{"NaN and Infinity", strings.Replace(file, `"loss_changes":[`, `"loss_changes":[NaN,-Infinity,`, 1), ""},

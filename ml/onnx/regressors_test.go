@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/onnx"
@@ -47,9 +48,7 @@ func TestRegressorPredictionsMatchPython(t *testing.T) {
 		Rows    []ml.Row
 		Numbers []float64
 	}
-	if err := json.Unmarshal(unzip(t, numbers, "numbers.json"), &models); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, json.Unmarshal(unzip(t, numbers, "numbers.json"), &models))
 	for name, want := range models {
 		t.Run(name, func(t *testing.T) {
 			m := load(t, unzip(t, numbers, name), onnx.Options{})
@@ -74,9 +73,7 @@ func TestMeasuredFillsCardFromTable(t *testing.T) {
 		csv += fmt.Sprintf("%d,%d,%.1f\n", 1950+i%50, 60+i%80, 14.5+float64(i%2))
 	}
 	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "price", As: dataset.Regression})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	if m, err = m.Measured(t.Context(), table); err != nil {
 		t.Fatal(err)
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/onnx"
@@ -115,9 +116,7 @@ func TestDamagedXGBoostFiles(t *testing.T) {
 func TestBooleanTargetNamesTheClasses(t *testing.T) {
 	m := load(t, citiesWith("reg:quantileerror", "binary:hinge"), onnx.Options{})
 	table, err := dataset.Read(strings.NewReader("city,label\n"+strings.Repeat("a,True\nb,False\n", 20)), dataset.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	m, err = m.Measured(t.Context(), table)
 	if err != nil || !slices.Equal(m.Card().Labels, []string{"False", "True"}) {
 		t.Errorf("%+v, %v", m, err)

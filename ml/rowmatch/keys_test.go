@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/rowmatch"
@@ -20,9 +21,7 @@ func TestStoredAndSentKeysKeepTheirValues(t *testing.T) {
 		numbers = append(numbers, float64(y))
 	}
 	d, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "y"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	check := func(format string, key any, want string) {
 		t.Helper()
 		if got := fmt.Sprintf(format, key); got != want {

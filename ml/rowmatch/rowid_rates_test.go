@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/rowmatch"
@@ -43,13 +44,9 @@ func TestIDRates(t *testing.T) {
 			o.As = dataset.Regression
 		}
 		d, err := dataset.Open(path, o)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		model, err := train.New(t.Context(), d, train.Options{Kind: "linear"})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		for seed := range uint64(10) {
 			order := rand.New(rand.NewPCG(seed, 0)).Perm(d.Len())
 			a, b := order[:d.Len()/2], order[d.Len()/2:]
@@ -90,9 +87,7 @@ func (r rates) addAssociations(t *testing.T, d *dataset.Dataset, model ml.Model,
 	}
 	lent, others, card := table.Pick(rows, a), table.Pick(rows, b), model.Card().Redacted(0)
 	predictions, err := model.Predict(t.Context(), lent)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	var columns []int
 	for j := range card.Columns {
 		columns = append(columns, j)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/rowmatch"
@@ -50,9 +51,7 @@ func tableOf(t *testing.T, rows []house) *dataset.Dataset {
 		csv += fmt.Sprintf("%d,%.2f,%.2f,%.2f\n", h.id, h.area, h.age, h.price)
 	}
 	d, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "price", ID: "Id"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return d
 }
 

@@ -6,15 +6,14 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/tablefile"
 )
 
 func openClean(t *testing.T, text string) *tablefile.Reader {
 	t.Helper()
 	rows, err := tablefile.Open(strings.NewReader(text), tablefile.Layout{Clean: true})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return rows
 }
 

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml/table"
 	"caucus/ml/tablefile"
 )
@@ -179,9 +180,7 @@ func readColumns(t *testing.T, name, file string) *tablefile.Table {
 func lookAt(t *testing.T, file string) []table.Form {
 	t.Helper()
 	reader, err := tablefile.Open(strings.NewReader(file), tablefile.Layout{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	forms, err := tablefile.ScanForms(reader)
 	if err != nil && err != io.EOF {
 		t.Fatal(err)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 
+	"caucus/internal/must"
 	"caucus/ml/tablefile"
 )
 
@@ -40,26 +41,20 @@ func gzipped(text string) string {
 
 func asParquet[Row any](t *testing.T, rows ...Row) string {
 	var b bytes.Buffer
-	if err := parquet.Write(&b, rows, parquet.Compression(&parquet.Zstd)); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, parquet.Write(&b, rows, parquet.Compression(&parquet.Zstd)))
 	return b.String()
 }
 
 // asCSV saves a file, and returns its table, or what is wrong with it.
 func asCSV(t *testing.T, content string) string {
 	path := filepath.Join(t.TempDir(), "table")
-	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, path, content)
 	return pathAsCSV(t, path)
 }
 
 func pathAsCSV(t *testing.T, path string) string {
 	file, err := os.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer file.Close()
 	reader, err := tablefile.Open(file, tablefile.Layout{})
 	if err != nil {

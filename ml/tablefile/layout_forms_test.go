@@ -14,6 +14,7 @@ import (
 	"github.com/xuri/excelize/v2"
 	"golang.org/x/text/encoding/unicode"
 
+	"caucus/internal/must"
 	"caucus/ml/tablefile"
 	_ "caucus/ml/tablefile/xlsxfile"
 )
@@ -140,9 +141,7 @@ func TestSpreadsheet(t *testing.T) {
 	_ = f.SetCellStyle("Data", "C4", "C5", moment)
 	_ = f.SetCellStyle("Data", "D4", "D5", rounded)
 	var b bytes.Buffer
-	if err := f.Write(&b); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, f.Write(&b))
 	got, notes, err := read(bytes.NewReader(b.Bytes()), tablefile.Layout{})
 	want := "column1|day|moment|price|sold|kind\n|2024-03-02|2024-03-02 08:30:00|1234.5|TRUE|x\n|2024-03-03|2024-03-03 08:30:00|1234.5|TRUE|x"
 	if err != nil || strings.Join(got, "\n") != want || !strings.Contains(notes, "the sheet Data") {
@@ -198,9 +197,7 @@ func TestSpreadsheetHandlesPercentsMergesAndHiddenSheets(t *testing.T) {
 	percent, _ := f.NewStyle(&excelize.Style{NumFmt: 9})
 	_ = f.SetCellStyle("Data", "B1", "B6", percent)
 	b, err := f.WriteToBuffer()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	got, _, err := read(b, tablefile.Layout{})
 	if want := "shop|rebate Lund|7% Lund|-12.5% Lund|100% Data|#CALC! Data|0%"; err != nil || strings.Join(got, " ") != want {
 		t.Errorf("got %q, %v", got, err)
@@ -234,9 +231,7 @@ func TestSmallCategoricalSheetIsChosenOverLaterSheet(t *testing.T) {
 		_ = f.SetSheetRow("Other", fmt.Sprint("A", i+1), &[]any{i, i * i})
 	}
 	b, err := f.WriteToBuffer()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	if got, notes, err := read(b, tablefile.Layout{}); err != nil || got[0] != "outlook|play" {
 		t.Errorf("got %q, %v", notes, err)
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/tablefile"
 )
 
@@ -27,9 +28,7 @@ func FuzzValidCSV(f *testing.F) {
 		var file strings.Builder
 		w := csv.NewWriter(&file)
 		w.Comma, w.UseCRLF = rune(",;|"[way%3]), way%2 == 0
-		if err := w.WriteAll(rows); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, w.WriteAll(rows))
 		got, _, err := read(strings.NewReader(file.String()), tablefile.Layout{Clean: true})
 		same := func(line string, row []string) bool {
 			return strings.ReplaceAll(line, " ", "") == strings.ReplaceAll(strings.Join(row, "|"), " ", "")

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/tablefile"
 )
 
@@ -50,9 +51,7 @@ func TestRealWorldFileLayoutsAreRead(t *testing.T) {
 		{"no-names-gap-in-first-row.csv", "column1|column2|column3|column4|column5", "5.1|3.5|?|0.2|small", "6.3|3.3|4.4|1.2|large", 10, "no header row"},
 	} {
 		file, err := os.Open("testdata/" + test.file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		lines, notes, err := read(file, tablefile.Layout{})
 		file.Close()
 		if err != nil || len(lines) != 1+test.rows || lines[0] != test.names || lines[1] != test.first || lines[test.rows] != test.last {
@@ -154,9 +153,7 @@ func TestManyEmptyRowsAboveTheTable(t *testing.T) {
 
 func TestErrorsNameTheLine(t *testing.T) {
 	r, err := tablefile.Open(strings.NewReader("title\n\na,b,label\n1\n3,4,y\n5,\"6,\"x\"\n7,8,y\n"), tablefile.Layout{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	var got []string
 	for {
 		cells, err := r.Next()

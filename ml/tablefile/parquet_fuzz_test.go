@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/tablefile"
 )
 
@@ -13,20 +14,14 @@ import (
 func FuzzParquet(f *testing.F) {
 	for _, name := range []string{"types", "zones"} {
 		content, err := os.ReadFile("testdata/" + name + ".parquet")
-		if err != nil {
-			f.Fatal(err)
-		}
+		must.NoError(f, err)
 		f.Add(content)
 	}
 	path := filepath.Join(f.TempDir(), "t.parquet")
 	f.Fuzz(func(t *testing.T, content []byte) {
-		if err := os.WriteFile(path, content, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		must.WriteFile(t, path, content)
 		file, err := os.Open(path)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		defer file.Close()
 		reader, err := tablefile.Open(file, tablefile.Layout{})
 		if err != nil {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 
+	"caucus/internal/must"
 	"caucus/ml/tablefile"
 	"caucus/ml/tablefile/parquetfile"
 )
@@ -20,14 +21,10 @@ func openFolder(t *testing.T, layout tablefile.Layout, files ...string) (*tablef
 	t.Chdir(t.TempDir())
 	for file := range slices.Chunk(files, 2) {
 		os.MkdirAll(filepath.Dir(file[0]), 0o700)
-		if err := os.WriteFile(file[0], []byte(file[1]), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		must.WriteFile(t, file[0], file[1])
 	}
 	folder, err := os.Open(".")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer folder.Close()
 	return tablefile.Open(folder, layout)
 }
@@ -75,9 +72,7 @@ func TestStreamingLimitsOnlyTheRowGroup(t *testing.T) {
 			parquet.Compression(&parquet.Zstd), parquet.MaxRowsPerRowGroup(groupRows),
 			parquet.SkipPageBounds("A"), parquet.SkipPageStatistics("A"),
 		}
-		if err := parquet.Write(&b, rows, options...); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, parquet.Write(&b, rows, options...))
 		return b.String()
 	}
 	twoGroups := write(17)
@@ -94,9 +89,7 @@ func TestStreamingLimitsOnlyTheRowGroup(t *testing.T) {
 
 func TestAPartThatChangesIsNotRead(t *testing.T) {
 	rows, err := openFolder(t, tablefile.Layout{}, "0.parquet", asParquet(t, struct{ A int }{1}))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	os.WriteFile("0.parquet", []byte(asParquet(t, struct{ Other int }{1})), 0o600)
 	if _, err := rows.Next(); err == nil || !strings.Contains(err.Error(), "has changed") {
 		t.Errorf("got %v", err)

@@ -13,6 +13,7 @@ import (
 	"github.com/parquet-go/parquet-go"
 	"github.com/parquet-go/parquet-go/compress"
 
+	"caucus/internal/must"
 	"caucus/ml/tablefile"
 )
 
@@ -69,9 +70,7 @@ func TestTypesOfParquet(t *testing.T) {
 // This file has made-up rows, and is written by pyarrow. Only its own schema says that waited is a duration.
 func TestTypesOfArrow(t *testing.T) {
 	file, err := os.ReadFile("testdata/types.parquet")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	const first = "1950-03-01,-12.5,3232235777,9223372036854775813,-5,1.5,00010203-0405-0607-0809-0a0b0c0d0e0f,90 minutes,"
 	if lines := strings.Split(asCSV(t, string(file)), "\n"); len(lines) < 4 || !strings.HasPrefix(lines[1], first) || !strings.HasPrefix(lines[3], ",,,,,,,,") {
 		t.Error(lines)
@@ -88,9 +87,7 @@ func TestColumnsOfParquet(t *testing.T) {
 	}
 	var b bytes.Buffer
 	sales := []sale{{Tags: []string{"a", "b"}, Names: map[string]int{"c": 1}, Churn: "no", Store: 7}, {Churn: "yes", Store: 8}}
-	if err := parquet.Write(&b, sales, parquet.KeyValueMetadata("pandas", `{"index_columns": [{"kind": "range"}, "Store"]}`)); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, parquet.Write(&b, sales, parquet.KeyValueMetadata("pandas", `{"index_columns": [{"kind": "range"}, "Store"]}`)))
 	if got := asCSV(t, b.String()); !strings.HasPrefix(got, "Store,tags,Where,Names,Churn\n7,,,,no\n8,,,,yes\n[Skipped (nested column): tags.") {
 		t.Error(got)
 	}
@@ -127,9 +124,7 @@ func TestACompressedPageMayHaveNoBytes(t *testing.T) {
 		t.Run(codec.String(), func(t *testing.T) {
 			var b bytes.Buffer
 			err := parquet.Write(&b, []row{{A: 1}}, parquet.DataPageVersion(2), parquet.Compression(javaCodec{codec}))
-			if err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, err)
 			if got := asCSV(t, b.String()); got != "A,B\n1,\n[]" {
 				t.Error(got)
 			}
@@ -142,9 +137,7 @@ func withRange(t *testing.T, name string, start, stop, step int) string {
 	const metadata = `{"index_columns": [{"kind": "range", "name": %s, "start": %d, "stop": %d, "step": %d}]}`
 	var b bytes.Buffer
 	index := parquet.KeyValueMetadata("pandas", fmt.Sprintf(metadata, name, start, stop, step))
-	if err := parquet.Write(&b, []struct{ A, B int }{{1, 2}, {3, 4}}, index); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, parquet.Write(&b, []struct{ A, B int }{{1, 2}, {3, 4}}, index))
 	return b.String()
 }
 
@@ -168,18 +161,12 @@ func TestANamedRangeIndexIsTheFirstColumn(t *testing.T) {
 
 func TestARangeIndexCanBeSkipped(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "table")
-	if err := os.WriteFile(path, []byte(withRange(t, `"id"`, 892, 894, 1)), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, path, withRange(t, `"id"`, 892, 894, 1))
 	file, err := os.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer file.Close()
 	rows, err := tablefile.Open(file, tablefile.Layout{SkipRangeIndex: true})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	if got, _, err := rows.Part(9, 99); err != nil || got != "A,B\n1,2\n3,4\n" {
 		t.Errorf("got %q, %v", got, err)
 	}
@@ -204,9 +191,7 @@ func TestAFolderOfParts(t *testing.T) {
 	} {
 		folder := t.TempDir()
 		for name, content := range c.files {
-			if err := os.WriteFile(filepath.Join(folder, name), []byte(content), 0o600); err != nil {
-				t.Fatal(err)
-			}
+			must.WriteFile(t, filepath.Join(folder, name), content)
 		}
 		if got := pathAsCSV(t, folder); (tablefile.Parts(folder) == nil) != (c.want == "") || !strings.HasPrefix(got, c.want) {
 			t.Errorf("got %q, want %q", got, c.want)
@@ -223,18 +208,12 @@ func TestParquetKeepsTimeZonesAndRowHashes(t *testing.T) {
 		t.Error(got)
 	}
 	file, err := os.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer file.Close()
 	reader, err := tablefile.Open(file, tablefile.Layout{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	whole, err := tablefile.Read(reader)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	for j, c := range whole.Columns {
 		if hashed := slices.Collect(c.RawCells()); !slices.Equal(hashed, []string{"2025-01-01", "2025-07-01 12:30:00"}) {
 			t.Errorf("%s is hashed as %q, unlike in 0.7.0", c.Name, hashed)

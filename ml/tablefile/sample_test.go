@@ -11,6 +11,7 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
+	"caucus/internal/must"
 	"caucus/ml/tablefile"
 	_ "caucus/ml/tablefile/xlsxfile"
 )
@@ -38,9 +39,7 @@ func sortedTable(t *testing.T) map[string]string {
 	}
 	sheet.Flush()
 	workbook, err := book.WriteToBuffer()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return map[string]string{
 		"CSV": csv.String(), "gzip": gzipped(csv.String()), "JSON Lines": lines.String(),
 		"Excel": workbook.String(), "Parquet": asParquet(t, rows...),
@@ -49,22 +48,14 @@ func sortedTable(t *testing.T) map[string]string {
 
 func readAtMost(t *testing.T, content string, cells, bytes int) *tablefile.Table {
 	path := filepath.Join(t.TempDir(), "table")
-	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, path, content)
 	file, err := os.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer file.Close()
 	reader, err := tablefile.Open(file, tablefile.Layout{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	table, err := tablefile.ReadAtMost(reader, cells, bytes)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return table
 }
 

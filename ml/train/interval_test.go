@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
 )
@@ -24,13 +25,9 @@ func TestScoreIntervalCoversTheTrueMAE(t *testing.T) {
 			fmt.Fprintf(&csv, "%.4f,%.4f\n", x, 3*x+random.NormFloat64())
 		}
 		table, err := dataset.Read(strings.NewReader(csv.String()), dataset.Options{Label: "y"})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		model, err := train.New(t.Context(), table, train.Options{Kind: "linear"})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		if interval := train.ScoreInterval(model); interval[0] <= trueMAE && trueMAE <= interval[1] {
 			covered++
 		}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"caucus/cluster/machine"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/api"
 )
@@ -78,16 +79,12 @@ func TestFindRunning(t *testing.T) {
 		defer srv.Close()
 		r := api.Running{Name: name, URL: srv.URL, Password: "secret", Started: time.Unix(int64(i), 0)}
 		remove, err := r.Save(m)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		removes, nodes = append(removes, remove), append(nodes, srv)
 	}
 	names := func() string {
 		found, err := api.FindRunning(m)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		var names []string
 		for _, r := range found {
 			names = append(names, r.Name)

@@ -8,6 +8,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/consensus"
@@ -59,13 +60,9 @@ func TestNoteSaysNAMarkersReachServerAsMissingValues(t *testing.T) {
 		"region,sex\n,1\nEU,NA\n":       "", // an empty cell, and a marker among numbers
 	} {
 		file, err := input.Open(v.Self.Card.Card, csv, nil)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		chunk, err := file.Next()
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		notes := notesOn(consensus.Ask(t.Context(), v, chunk.Rows, consensus.Options{Method: api.Majority}))
 		if got, _, _ := strings.Cut(strings.Join(notes, "|"), ". "); got != want || len(notes) > 1 {
 			t.Errorf("%q: %q", csv, notes)
@@ -91,9 +88,7 @@ func askNamed(t *testing.T, v *team.View, row map[string]ml.Value, isList bool) 
 	t.Helper()
 	features := []api.Features{{ByName: row}}
 	rows, err := input.Read(v.Self.Card.Card, v.Self.Names, features)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	if isList {
 		rows.MarkAsList(features)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/consensus"
@@ -21,9 +22,7 @@ func replies(t *testing.T, v *team.View) (missing [3]string, notes [3]string) {
 	one := answer(t, v, 10, consensus.Options{})
 	batch := reply.Batch(consensus.Ask(t.Context(), v, input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(1)}, {ml.Number(2)}}}, consensus.Options{}))
 	table, err := score(t, v, api.Table{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	for i, names := range [][]string{one.Missing, batch.Missing, table.Missing} {
 		missing[i] = strings.Join(names, " ")
 	}

@@ -10,6 +10,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/node/api"
@@ -84,9 +85,7 @@ func notesOn(r *consensus.Round) []string { return wording.Notes(r, r.Count(0)).
 func predictAlone(t *testing.T, v *team.View, member string, x float64) api.Prediction {
 	rows := input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(x)}}}
 	one, err := consensus.AskOne(t.Context(), v, member, rows, consensus.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return reply.Prediction(one, wording.OnSingle(v, rows, one))
 }
 
@@ -242,9 +241,7 @@ func TestLaterChunksLeaveOutAChangedModel(t *testing.T) {
 	predict := func(v *team.View, o consensus.Options, earlier map[string]string) *api.ScoredTable {
 		q := api.Table{CSV: "x\n10\n", Models: earlier}
 		got, err := scoredtable.Predict(t.Context(), v, q, o, 1<<20, func(*consensus.Round) error { return nil })
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		return got
 	}
 	owner := consensus.Options{IsOwner: true}

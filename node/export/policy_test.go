@@ -3,7 +3,6 @@ package export_test
 import (
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/machine"
 	"caucus/cluster/state"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
@@ -21,13 +21,6 @@ import (
 	"caucus/node/export"
 	"caucus/node/privacy"
 )
-
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
-}
 
 // wantText checks that got contains want, and is empty if want is.
 func wantText(t *testing.T, what, got, want string) {
@@ -90,7 +83,7 @@ func TestPolicyProtectsDroppedColumns(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			r := lending(withFeatures(strings.Fields(c.features)...), other)
 			r.Drop = strings.Fields(c.drop)
-			policy := must(export.NewPolicy(t.Context(), r))
+			policy := must.Value(export.NewPolicy(t.Context(), r))
 			wantText(t, "CheckModel", textOf(policy.CheckModel()), c.model)
 			wantText(t, "CheckPredictions", textOf(policy.CheckPredictions()), c.answers)
 			wantText(t, "ColumnWarnings", strings.Join(r.ColumnWarnings(5), "\n"), c.warning)
@@ -128,35 +121,29 @@ func loans(seed uint64, header string) []byte {
 
 func trainedOn(t *testing.T, csv []byte) export.Model {
 	path := filepath.Join(t.TempDir(), "loans.csv")
-	if err := os.WriteFile(path, csv, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	data := must(dataset.Open(path, dataset.Options{}))
-	return export.Model{Model: must(train.New(t.Context(), data, train.Options{Kind: "bayes"})), Table: data, File: path}
+	must.WriteFile(t, path, csv)
+	data := must.Value(dataset.Open(path, dataset.Options{}))
+	return export.Model{Model: must.Value(train.New(t.Context(), data, train.Options{Kind: "bayes"})), Table: data, File: path}
 }
 
 // newNode returns a node with an empty state directory.
 func newNode(t *testing.T, name string) (export.Node, *state.Folder) {
 	root := t.TempDir()
-	folder := must(machine.This().Disk.OpenFolder(root, name))
+	folder := must.Value(machine.This().Disk.OpenFolder(root, name))
 	t.Cleanup(func() { folder.Close() })
 	return export.Node{Name: name, Files: folder}, folder
 }
 
 // handOut draws a hidden test from the table of m, and saves it in folder.
 func handOut(t *testing.T, folder *state.Folder, m export.Model) hiddentest.Config {
-	outcome := must(split.Change(split.State{}, split.Settings{
-		Source:       must(split.ReadSource(m.File, "", m.Table, "")),
+	outcome := must.Value(split.Change(split.State{}, split.Settings{
+		Source:       must.Value(split.ReadSource(m.File, "", m.Table, "")),
 		HandOutTyped: true,
 	}))
-	if err := outcome.Hidden.Prepare(m.Card()); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, outcome.Hidden.Prepare(m.Card()))
 	outcome.State = outcome.State.WithTest(outcome.Hidden, false, time.Now())
-	if err := outcome.State.Commit(folder, nil, func() error { return nil }); err != nil {
-		t.Fatal(err)
-	}
-	must(outcome.Offered.Save(folder.Path(split.Dir)))
+	must.NoError(t, outcome.State.Commit(folder, nil, func() error { return nil }))
+	must.Value(outcome.Offered.Save(folder.Path(split.Dir)))
 	return hiddentest.Config{State: outcome.State, Offered: outcome.Offered, Test: outcome.Hidden}
 }
 
@@ -199,7 +186,7 @@ func TestPolicyProtectsHiddenRowsOfAnotherNode(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			r := lending(c.model, teacher)
 			r.Consent.Code = c.yes
-			policy := must(export.NewPolicy(t.Context(), r))
+			policy := must.Value(export.NewPolicy(t.Context(), r))
 			wantText(t, "CheckModel", textOf(policy.CheckModel()), c.refusal)
 			wantText(t, "CheckPredictions", textOf(policy.CheckPredictions()), c.refusal)
 			wantText(t, "Warnings", strings.Join(policy.Warnings(), "\n"), c.warning)
@@ -240,7 +227,7 @@ func TestPolicyProtectsHiddenRowsOfThisNode(t *testing.T) {
 func TestALaterHiddenTestStopsLending(t *testing.T) {
 	whole := trainedOn(t, loans(1, header))
 	teacher, folder := newNode(t, "teacher")
-	policy := must(export.NewPolicy(t.Context(), lending(whole, teacher)))
+	policy := must.Value(export.NewPolicy(t.Context(), lending(whole, teacher)))
 	wantText(t, "CheckModel", textOf(policy.CheckModel()), "")
 	handOut(t, folder, whole)
 	wantText(t, "CheckModel", textOf(policy.CheckModel()), refused)
@@ -257,7 +244,7 @@ func TestPolicyChecksBorrowedModelsBeforePassingThemOn(t *testing.T) {
 	r := lending(trainedOn(t, test.Offered.CSV), notebook, lender)
 	r.Test.Config = test
 	r.Drop = []string{"town"}
-	policy := must(export.NewPolicy(t.Context(), r))
+	policy := must.Value(export.NewPolicy(t.Context(), r))
 	handedOut := test.Offered.Rows
 	for _, c := range []struct {
 		name  string

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/input"
@@ -91,9 +92,7 @@ func TestGuessedOrderIsNotImposed(t *testing.T) {
 		for frontEnd, read := range frontEnds {
 			t.Run(name+"/"+frontEnd, func(t *testing.T) {
 				asked, err := read(cardWith(c.own), monthsFromMarch)
-				if err != nil {
-					t.Fatal(err)
-				}
+				must.NoError(t, err)
 				if got := received(asked, c.member); got != c.want {
 					t.Errorf("the member gets %q, want %q", got, c.want)
 				}
@@ -118,9 +117,7 @@ func TestMonthlyDatesShowTheirOrder(t *testing.T) {
 		"03/01/2022": notebook(monthFirst...),
 	}
 	check := func(name string, asked input.Rows, err error) {
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		for want, member := range members {
 			if got := received(asked, member); got != want {
 				t.Errorf("%s: a member gets %q, want %q", name, got, want)
@@ -140,9 +137,7 @@ func TestMonthlyDatesShowTheirOrder(t *testing.T) {
 func TestBatchOfJanuaryDatesKeepsTheAskersOrder(t *testing.T) {
 	own := builtIn("1/2/2006")
 	asked, err := frontEnds["columns"](cardWith(own), firstsOfMonths("02/01/2006"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	if got := received(asked, own); got != "2022-01-03" {
 		t.Errorf("the node reads %s", got)
 	}
@@ -151,9 +146,7 @@ func TestBatchOfJanuaryDatesKeepsTheAskersOrder(t *testing.T) {
 func TestAnotherColumnOfTheFileShowsItsOrder(t *testing.T) {
 	own := builtIn("2/1/2006")
 	asked, err := readFile(cardWith(own), "day,shipped\n03/04/2022,12/25/2022")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	if got := received(asked, own); got != "2022-03-04" {
 		t.Errorf("the node reads %s", got)
 	}
@@ -165,9 +158,7 @@ func TestListedDateIsNoUnknownCategory(t *testing.T) {
 	for frontEnd, read := range frontEnds {
 		for cell, isKnown := range map[string]bool{"25/03/2022": true, "04/03/2022": true, "2022-03-04": true, "26/03/2022": false} {
 			asked, err := read(cardWith(own), []string{cell})
-			if err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, err)
 			checker := ml.Checker{Column: &own}
 			if warning := checker.Check(asked.Values[0][0]); (warning == "") != isKnown {
 				t.Errorf("%s, %s: the warning is %q", frontEnd, cell, warning)
@@ -211,9 +202,7 @@ func TestAllMembersReadTheAskersDay(t *testing.T) {
 		for frontEnd, read := range frontEnds {
 			t.Run(name+"/"+frontEnd, func(t *testing.T) {
 				asked, err := read(cardWith(q.own), q.cells)
-				if err != nil {
-					t.Fatal(err)
-				}
+				must.NoError(t, err)
 				for _, m := range members {
 					if got := received(asked, m.column); got != m.want {
 						t.Errorf("a member with %q gets %q, want %q", m.column.DateForm().Date, got, m.want)
@@ -241,9 +230,7 @@ func TestNotebookGetsTheCellAsGivenWhereRewritingCouldChangeIt(t *testing.T) {
 		for frontEnd, read := range frontEnds {
 			t.Run(name+"/"+frontEnd, func(t *testing.T) {
 				asked, err := read(cardWith(builtIn("2/1/2006")), []string{c.cell})
-				if err != nil {
-					t.Fatal(err)
-				}
+				must.NoError(t, err)
 				card := cardWith(c.member)
 				// Lent predictions are found by the parsed value.
 				if got := asked.For(card, input.NamesOf(card.Columns))[0][0]; got.String() != c.cell || got.Original() != c.cell {
@@ -274,9 +261,7 @@ func TestMadeUpDatesAreSpelledAsTheNotebooksOwn(t *testing.T) {
 
 func TestNotebooksBirthdaysAreInThePast(t *testing.T) {
 	asked, err := frontEnds["JSON"](cardWith(notebook("25/06/62", "13/01/99", "01/02/01")), []string{"04/03/68"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	if got := received(asked, builtIn("2006-1-2")); got != "1968-03-04" {
 		t.Errorf("the teammate reads %s", got)
 	}
@@ -300,9 +285,7 @@ func TestOneYearOfMonthsNeedsAnOrderFromTheNode(t *testing.T) {
 			t.Errorf("%s: the error is %v", layout, err)
 		}
 		asked, err := frontEnds["file"](cardWith(builtIn(layout)), cells)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		if got := received(asked, builtIn(layout)); got != "2022-03-01" {
 			t.Errorf("%s: the node reads %s", layout, got)
 		}

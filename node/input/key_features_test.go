@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/input"
 )
@@ -33,7 +34,7 @@ func TestFileWithoutAKeyFeatureIsRefused(t *testing.T) {
 		"nothing was measured":      {unmeasured, "dose,kg", `no column weight,.* "kg"`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got := fmt.Sprint(must(input.Open(c.model, c.header+"\n", nil)).CheckKeyFeatures())
+			got := fmt.Sprint(must.Value(input.Open(c.model, c.header+"\n", nil)).CheckKeyFeatures())
 			if !regexp.MustCompile(c.want).MatchString(got) {
 				t.Errorf("got %s, want %s", got, c.want)
 			}

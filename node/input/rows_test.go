@@ -9,6 +9,7 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/table"
@@ -21,23 +22,16 @@ func card(columns ...ml.Column) ml.Card {
 	return ml.Card{Kind: "knn", Target: "label", Labels: []string{"7", "yes"}, Columns: columns}
 }
 
-func must[T any](v T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return v
-}
-
 // learnt returns the card of a node that has this file.
 func learnt(file string) ml.Card {
-	t := must(dataset.Read(strings.NewReader(file), dataset.Options{}))
+	t := must.Value(dataset.Read(strings.NewReader(file), dataset.Options{}))
 	return ml.Card{Kind: "knn", Target: t.Target, Labels: t.Labels, Number: t.NumberCard(), Columns: t.Columns}
 }
 
 // read reads rows in JSON, or a file if there are several lines.
 func read(own ml.Card, body string) (input.Rows, error) {
 	if strings.Contains(body, "\n") {
-		return must(must(input.Open(own, body, nil)).Next()).Rows, nil
+		return must.Value(must.Value(input.Open(own, body, nil)).Next()).Rows, nil
 	}
 	var features []api.Features
 	if err := json.Unmarshal([]byte("["+body+"]"), &features); err != nil {
@@ -53,8 +47,8 @@ func workbook() string {
 	for i := range 120 {
 		_ = f.SetSheetRow("Sheet1", fmt.Sprint("A", i+2), &[]any{float64(i%60) / 100, float64(i%60) / 100})
 	}
-	_ = f.SetColStyle("Sheet1", "A:B", must(f.NewStyle(&excelize.Style{NumFmt: 9})))
-	return must(f.WriteToBuffer()).String()
+	_ = f.SetColStyle("Sheet1", "A:B", must.Value(f.NewStyle(&excelize.Style{NumFmt: 9})))
+	return must.Value(f.WriteToBuffer()).String()
 }
 
 func TestRowsAreConvertedToEachMembersFeatures(t *testing.T) {
@@ -94,8 +88,8 @@ func TestRowsAreConvertedToEachMembersFeatures(t *testing.T) {
 		"a CSV file of 0.2.0":                          {sheet, oldText, `[0.12],[90]`, `[12],[90]`},
 		"a server that has learnt from the workbook":   {text, card(ml.AsStored(sheet.Columns)...), `[0.5]`, `[0.005]`},
 	} {
-		asked, names := must(read(test.own, test.asked)), input.NamesOf(test.member.Columns)
-		if got := string(must(json.Marshal(asked.For(test.member, names)))); got != "["+test.want+"]" {
+		asked, names := must.Value(read(test.own, test.asked)), input.NamesOf(test.member.Columns)
+		if got := string(must.Value(json.Marshal(asked.For(test.member, names)))); got != "["+test.want+"]" {
 			t.Errorf("%s: got %s, want [%s]", name, got, test.want)
 		}
 		if !input.NamesOf(test.own.Columns).Overlaps(names) {
@@ -116,7 +110,7 @@ func TestOpenTestNormalizesTargetsToModelFormat(t *testing.T) {
 		{ml.Card{Number: &ml.NumberCard{Max: 0.59}}, "12% 0.12", "[0.12 0.12]"},
 	} {
 		file := "x,label\n1," + strings.ReplaceAll(test.cells, " ", "\n1,")
-		if got := fmt.Sprint(must(must(input.OpenTest(test.own, api.TestTable{CSV: file})).Next()).Truth); got != test.want {
+		if got := fmt.Sprint(must.Value(must.Value(input.OpenTest(test.own, api.TestTable{CSV: file})).Next()).Truth); got != test.want {
 			t.Errorf("%s are read as %s, want %s", test.cells, got, test.want)
 		}
 	}
@@ -124,7 +118,7 @@ func TestOpenTestNormalizesTargetsToModelFormat(t *testing.T) {
 
 func TestKnownKeepsUnitsOfModelFeatures(t *testing.T) {
 	own := card(ml.Column{Name: "w", Form: table.Form{Unit: "kg"}}, ml.Column{Name: "h"})
-	if got := fmt.Sprint(must(must(input.Open(own, "w,h\n5 kg,7 cm\n", nil)).Next()).ValuesByName(0)); got != "map[h:7 w:5 kg]" {
+	if got := fmt.Sprint(must.Value(must.Value(input.Open(own, "w,h\n5 kg,7 cm\n", nil)).Next()).ValuesByName(0)); got != "map[h:7 w:5 kg]" {
 		t.Errorf("got %s", got)
 	}
 }
@@ -139,7 +133,7 @@ func TestMissingFeatureNoteStatesItsImportance(t *testing.T) {
 		"AllGuests,x":     `^your model needs wind, which is missing$`,
 		"wind,all_guests": `^$`,
 	} {
-		if got := strings.Join(must(input.Open(learnt(file), names+"\n1,2\n", nil)).MissingNotes(), ""); !regexp.MustCompile(want).MatchString(got) {
+		if got := strings.Join(must.Value(input.Open(learnt(file), names+"\n1,2\n", nil)).MissingNotes(), ""); !regexp.MustCompile(want).MatchString(got) {
 			t.Errorf("%s: the note is %q", names, got)
 		}
 	}
@@ -157,7 +151,7 @@ func TestSparseRequestCannotExpandToHugeTable(t *testing.T) {
 	if _, err := read(card(wide.Columns[0]), different[1:]); !strings.Contains(fmt.Sprint(err), "too many different features") {
 		t.Errorf("another column in each row: %v", err)
 	}
-	if n := must(read(wide, "x1\n"+strings.Repeat("1\n", 1000))).Len(); n > 30 {
+	if n := must.Value(read(wide, "x1\n"+strings.Repeat("1\n", 1000))).Len(); n > 30 {
 		t.Errorf("a part has %d rows of 2,000 columns", n)
 	}
 }
@@ -165,7 +159,7 @@ func TestSparseRequestCannotExpandToHugeTable(t *testing.T) {
 func TestOrdinaryInputRowIsNotCopied(t *testing.T) {
 	own := card(dataset.Iris().Columns...)
 	names, features := input.NamesOf(own.Columns), []api.Features{{ByName: map[string]ml.Value{"petal_width": ml.Number(1)}}}
-	if n := testing.AllocsPerRun(10, func() { must(input.Read(own, names, features)).For(own, names) }); n > 2 {
+	if n := testing.AllocsPerRun(10, func() { must.Value(input.Read(own, names, features)).For(own, names) }); n > 2 {
 		t.Errorf("%v allocations, want the list of rows and the row", n)
 	}
 }
@@ -174,9 +168,7 @@ func TestOrdinaryInputRowIsNotCopied(t *testing.T) {
 func TestAFileWithOneRowIsABatch(t *testing.T) {
 	for _, column := range []ml.Column{{Name: "x"}, ml.ImageColumn()} {
 		file, err := input.OpenTable(card(column), api.Table{CSV: column.Name + "\n1\n", Pictures: []string{""}})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		if chunk, err := file.Next(); err != nil || !chunk.IsBatch() {
 			t.Errorf("%s: got %+v and the error %v", column.Name, chunk, err)
 		}

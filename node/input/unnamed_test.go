@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/input"
@@ -13,8 +14,8 @@ import (
 var unnamed = ml.Card{Kind: "onnx", Labels: []string{"0", "1"}, Columns: []ml.Column{{Name: "feature0"}, {Name: "feature1"}}}
 
 func TestUnnamedModelTakesColumnsByPosition(t *testing.T) {
-	file := must(input.Open(unnamed, "age,income\n1,2\n3,4\n", nil))
-	rows := must(file.Next()).For(unnamed, input.NamesOf(unnamed.Columns))
+	file := must.Value(input.Open(unnamed, "age,income\n1,2\n3,4\n", nil))
+	rows := must.Value(file.Next()).For(unnamed, input.NamesOf(unnamed.Columns))
 	if fmt.Sprint(rows) != "[[1 2] [3 4]]" || !strings.Contains(fmt.Sprint(file.Notes), "order: age, income") {
 		t.Errorf("rows %v, notes %q", rows, file.Notes)
 	}
@@ -29,8 +30,8 @@ func TestUnnamedModelTakesColumnsByPosition(t *testing.T) {
 }
 
 func TestBooleanTargetMatchesZeroAndOne(t *testing.T) {
-	file := must(input.OpenTest(unnamed, api.TestTable{CSV: "feature0,label\n1,True\n2,FALSE\n3,1\n4,maybe\n"}))
-	if got := fmt.Sprint(must(file.Next()).Truth); got != "[1 0 1 maybe]" {
+	file := must.Value(input.OpenTest(unnamed, api.TestTable{CSV: "feature0,label\n1,True\n2,FALSE\n3,1\n4,maybe\n"}))
+	if got := fmt.Sprint(must.Value(file.Next()).Truth); got != "[1 0 1 maybe]" {
 		t.Errorf("got %s", got)
 	}
 }

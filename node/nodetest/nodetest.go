@@ -6,9 +6,9 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
-	"time"
 
 	"caucus/cluster/identity"
+	"caucus/internal/must"
 	"caucus/node"
 )
 
@@ -16,9 +16,7 @@ import (
 func Start(t testing.TB, c node.Config, team ...*node.Node) *node.Node {
 	t.Helper()
 	n := Launch(t, c, team...)
-	if err := <-n.Joined(); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, <-n.Joined())
 	return n
 }
 
@@ -32,9 +30,7 @@ func Launch(t testing.TB, c node.Config, team ...*node.Node) *node.Node {
 		c.Join = append(c.Join, Link(t, member))
 	}
 	n, err := node.Start(t.Context(), c)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	t.Cleanup(func() { n.Close() })
 	return n
 }
@@ -43,9 +39,7 @@ func Launch(t testing.TB, c node.Config, team ...*node.Node) *node.Node {
 func Link(t testing.TB, n *node.Node) identity.Link {
 	t.Helper()
 	link, err := identity.ParseLink(n.JoinLink())
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return link
 }
 
@@ -53,16 +47,4 @@ func Link(t testing.TB, n *node.Node) identity.Link {
 func Password(n *node.Node) string {
 	_, password, _ := strings.Cut(n.WebUILink(), "#password=")
 	return password
-}
-
-// Await calls check until it returns nil. After a minute, it fails the test with the last error.
-func Await(t testing.TB, check func() error) {
-	t.Helper()
-	deadline := time.Now().Add(time.Minute)
-	for err := check(); err != nil; err = check() {
-		if time.Now().After(deadline) {
-			t.Fatal(err)
-		}
-		time.Sleep(20 * time.Millisecond)
-	}
 }

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"caucus/internal/advice"
+	"caucus/internal/must"
 	"caucus/ml/metric"
 	"caucus/node/api"
 	"caucus/node/note"
@@ -156,9 +157,7 @@ func TestEveryNoteInEveryFrontEnd(t *testing.T) {
 
 	const golden = "testdata/notes.golden"
 	if *update {
-		if err := os.WriteFile(golden, []byte(got.String()), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, os.WriteFile(golden, []byte(got.String()), 0o644))
 	}
 	if want, _ := os.ReadFile(golden); string(want) != got.String() {
 		t.Errorf("%s is outdated. Run go test -tags full ./node/note -update, and read the difference", golden)

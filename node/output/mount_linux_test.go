@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/node/output"
 )
 
@@ -27,15 +28,15 @@ func TestABindMountedFileIsWrittenInPlace(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
 			for dir, size := range map[string]string{"host": "size=64k", "container": "size=4m"} {
-				check(t, os.Mkdir(dir, 0o700), syscall.Mount("tmpfs", dir, "tmpfs", 0, size))
+				must.NoError(t, os.Mkdir(dir, 0o700), syscall.Mount("tmpfs", dir, "tmpfs", 0, size))
 				defer syscall.Unmount(dir, syscall.MNT_DETACH)
-				check(t, os.WriteFile(dir+"/out", nil, 0o600))
+				must.WriteFile(t, dir+"/out", "")
 			}
-			check(t, syscall.Mount("host/out", "container/out", "", syscall.MS_BIND, ""))
-			check(t, syscall.Mount("", "container", "", syscall.MS_REMOUNT|syscall.MS_BIND|flags, ""))
+			must.NoError(t, syscall.Mount("host/out", "container/out", "", syscall.MS_BIND, ""))
+			must.NoError(t, syscall.Mount("", "container", "", syscall.MS_REMOUNT|syscall.MS_BIND|flags, ""))
 			out := output.File{Path: "container/out", Kind: output.Scores}
 			for _, content := range []string{scores + "first", scores + "a longer one", scores + "short"} {
-				check(t, out.SaveBytes([]byte(content)))
+				must.NoError(t, out.SaveBytes([]byte(content)))
 				wantContent(t, "host/out", content)
 			}
 			if err := out.SaveBytes([]byte(strings.Repeat("x", 1<<20))); !errors.Is(err, syscall.ENOSPC) {

@@ -9,17 +9,11 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/node/output"
 )
 
 const scores = "\ufeffrank,name,model,accuracy,tries,note\n"
-
-func check(t *testing.T, errs ...error) {
-	t.Helper()
-	if err := errors.Join(errs...); err != nil {
-		t.Fatal(err)
-	}
-}
 
 func wantContent(t *testing.T, path, want string) {
 	t.Helper()
@@ -71,7 +65,7 @@ func TestReportsOfEarlierReleasesKeepTheirKind(t *testing.T) {
 		{"", "rank,name,model,accuracy,tries,note,my grade\n"},
 	} {
 		path := filepath.Join(t.TempDir(), "old")
-		check(t, os.WriteFile(path, []byte(c.content), 0o600))
+		must.WriteFile(t, path, c.content)
 		wantKind(t, path, c.kind)
 	}
 }
@@ -79,7 +73,7 @@ func TestReportsOfEarlierReleasesKeepTheirKind(t *testing.T) {
 func TestFailedWriteLeavesFileUnchanged(t *testing.T) {
 	t.Chdir(t.TempDir())
 	out := output.File{Path: strings.Repeat("long", 30), Kind: output.Scores}
-	check(t, out.SaveBytes([]byte(scores)))
+	must.NoError(t, out.SaveBytes([]byte(scores)))
 	err := out.Save(func(w io.Writer) error {
 		io.WriteString(w, "half")
 		return io.ErrShortWrite
@@ -92,7 +86,7 @@ func TestFailedWriteLeavesFileUnchanged(t *testing.T) {
 
 func TestSaveRefusesInputsReadOnlyFilesAndDirectories(t *testing.T) {
 	t.Chdir(t.TempDir())
-	check(t, os.WriteFile("input", []byte(scores), 0o600), os.WriteFile("read-only", []byte(scores), 0o400), os.Link("input", "hard-link"))
+	must.NoError(t, os.WriteFile("input", []byte(scores), 0o600), os.WriteFile("read-only", []byte(scores), 0o400), os.Link("input", "hard-link"))
 	for _, path := range []string{"./input", "hard-link", "read-only", "."} {
 		out := output.File{Path: path, Kind: output.Scores, Protected: []output.Protected{{Path: "input"}}}
 		_, appendErr := out.Append(0)
@@ -105,7 +99,7 @@ func TestSaveRefusesInputsReadOnlyFilesAndDirectories(t *testing.T) {
 func TestBackupNeverOverwritesEarlierBackup(t *testing.T) {
 	out := output.File{Path: filepath.Join(t.TempDir(), "s.csv"), Kind: output.Scores}
 	for _, c := range []struct{ content, suffix string }{{"a", ".old"}, {"b", ".old2"}, {"a", ".old"}, {"c", ".old3"}} {
-		check(t, os.WriteFile(out.Path, []byte(c.content), 0o600))
+		must.WriteFile(t, out.Path, c.content)
 		if backup, err := out.KeepCopy(); err != nil || backup != out.Path+c.suffix {
 			t.Fatalf("%s is kept as %s, %v", c.content, backup, err)
 		}
@@ -139,7 +133,7 @@ func TestAnEditedLeaderboardIsKept(t *testing.T) {
 				}
 				out := output.File{Path: filepath.Join(t.TempDir(), "s.csv"), Kind: output.Scores}
 				_, err := out.SaveScores([]byte(saved), checksums)
-				check(t, err, os.WriteFile(out.Path, []byte(c.old), 0o600))
+				must.NoError(t, err, os.WriteFile(out.Path, []byte(c.old), 0o600))
 				backup, err := out.SaveScores([]byte(c.next), checksums)
 				if err != nil || (backup != "") != c.isKept {
 					t.Errorf("with checksums in %q: %v, and the backup %q", checksums, err, backup)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/table"
 	"caucus/ml/train"
 	"caucus/node"
@@ -41,25 +42,25 @@ func testLeaderboardScoreSurvivesHostSettingChanges(t *simulation.T) {
 	keeper := keeping(t, lab(t, "ana", patients(1, 200)), test)
 	ana, bo := measured(t, keeper, student)
 	mark := markOfBo(ana)
-	check(t, ana.Close())
+	must.NoError(t, ana.Close())
 
 	here := keeper
 	here.Here = true
 	ana = start(t, here, bo)
 	eventually(t, "its last submission, because now it has not lent its model", func() any { return markOfBo(ana) })
 	has(t, markOfBo(ana), mark)
-	check(t, bo.Close())
-	check(t, ana.Close())
+	must.NoError(t, bo.Close())
+	must.NoError(t, ana.Close())
 
 	ana = start(t, keeping(t, keeper, test, "weight"))
 	has(t, markOfBo(ana), `,1,"it was scored while the test still had the column weight; its score was`)
-	check(t, ana.Close())
+	must.NoError(t, ana.Close())
 
 	boards, _ := filepath.Glob(filepath.Join(keeper.StateRoot, "*", split.Dir, "board-*.json"))
-	check(t, os.WriteFile(boards[0], []byte(`{"damaged`), 0o600))
+	must.WriteFile(t, boards[0], `{"damaged`)
 	start(t, keeper).asOwner("GET /report.csv")
 	kept, err := os.ReadFile(boards[0] + ".damaged")
-	check(t, err)
+	must.NoError(t, err)
 	has(t, string(kept), "damaged")
 }
 
@@ -76,7 +77,7 @@ func testLentModelTrainedOnTestGainsNoScoreOrWeight(t *simulation.T) {
 	ana.waitUntilMeasured()
 	weight := func() string { return regexp.MustCompile(`"weight":[\d.]+`).FindString(ana.asOwner("GET /weights")) }
 	mark, trust := markOfBo(ana), weight()
-	check(t, bo.Close())
+	must.NoError(t, bo.Close())
 	eventually(t, `"away":true`, func() any { return ana.asOwner("GET /board") })
 	if now := markOfBo(ana); now != mark || weight() != trust {
 		t.Errorf("bo had %s and %s, and now has %s and %s", mark, trust, now, weight())
@@ -84,8 +85,8 @@ func testLentModelTrainedOnTestGainsNoScoreOrWeight(t *simulation.T) {
 	bo = start(t, lender, ana)
 	eventually(t, "false", func() any { return strings.Contains(ana.asOwner("GET /board"), `"away":true`) })
 	ana.waitUntilMeasured()
-	check(t, bo.Close())
-	check(t, ana.Close())
+	must.NoError(t, bo.Close())
+	must.NoError(t, ana.Close())
 	ana = start(t, keeper)
 	eventually(t, trust, func() any { return weight() }) // when her own model has answered the test again
 }
@@ -97,7 +98,7 @@ func TestLeaderboardHidesMembersOfPreviousTeam(t *testing.T) {
 func testLeaderboardHidesMembersOfPreviousTeam(t *simulation.T) {
 	keeper := keeping(t, lab(t, "ana", patients(1, 200)), header+patients(5, 60))
 	ana, _ := measured(t, keeper, lab(t, "bo", patients(2, 150)))
-	check(t, ana.Close())
+	must.NoError(t, ana.Close())
 	ana = start(t, keeper, start(t, lab(t, "cy", patients(3, 150))))
 	eventually(t, `"name":"cy"`, func() any { return ana.stranger("GET /board") })
 	lacks(t, ana.stranger("GET /board"), `"bo"`)
@@ -126,13 +127,13 @@ func testHiddenTestHostSharesNoLabelledRowOrExtraColumn(t *simulation.T) {
 	config := learning(t, "ana", "weight,diagnosis\n"+regexp.MustCompile(`,.*,`).ReplaceAllString(patients(1, 200), ","), "diagnosis")
 	ana := start(t, keeping(t, config, header+strings.ReplaceAll(patients(5, 60), "Dr Clark", "Dr Quillfeather")))
 	_, err := ana.owner.AddTable(t.Context(), api.TestTable{CSV: "weight,diagnosis\n70.5,well\n99.5,ill\n"})
-	check(t, err)
+	must.NoError(t, err)
 	bo := newWitness(t, ana) // his model asks for the doctor
 	eventually(t, `"name":"bo"`, func() any { return ana.asOwner("GET /board") })
 	lacks(t, bo.askAll(), `Quillfeather|"label":"ill"`)
 	has(t, fmt.Sprint(ana.sent("bo")), api.SentTestRows)
 
-	check(t, ana.Close())
+	must.NoError(t, ana.Close())
 	lacks(t, newWitness(t, start(t, config)).askAll(), `"label":"ill"`) // without the test, which may come back
 }
 
@@ -153,7 +154,7 @@ func testSuspectedTestLeakageIsFlaggedAndEarnsNoWeight(t *simulation.T) {
 	cheat := learning(t, "bo", names+rows(1, 0, 200), "diagnosis")
 	var err error
 	cheat.Model, err = train.New(t.Context(), cheat.Table, train.Options{Kind: "tree", Params: map[string]float64{"max_depth": 30}})
-	check(t, err)
+	must.NoError(t, err)
 	copyOnly := keeper
 	copyOnly.Here, copyOnly.HiddenTest.Offered, copyOnly.StateRoot = true, nil, t.TempDir()
 	for _, keeper := range []node.Config{keeper, copyOnly} {
@@ -162,6 +163,6 @@ func testSuspectedTestLeakageIsFlaggedAndEarnsNoWeight(t *simulation.T) {
 		lacks(t, ana.asOwner("GET /report.csv"), ",ana,.*leakage")
 		ana.waitUntilMeasured()
 		lacks(t, ana.asOwner("GET /weights"), `"weight":0\.[6-9]`)
-		check(t, bo.Close())
+		must.NoError(t, bo.Close())
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -13,6 +12,7 @@ import (
 	"testing"
 
 	"caucus/cluster"
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 	"caucus/node"
 	"caucus/node/addon/hiddentest"
@@ -28,16 +28,16 @@ import (
 func teacher(t *simulation.T, rows, label string) node.Config {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "all.csv")
-	check(t, os.WriteFile(file, []byte(header+rows), 0o600))
+	must.WriteFile(t, file, header+rows)
 	whole, err := dataset.Open(file, dataset.Options{Label: label, Drop: []string{"doctor"}})
-	check(t, err)
+	must.NoError(t, err)
 	source, err := split.ReadSource(file, "", whole, "")
-	check(t, err)
+	must.NoError(t, err)
 	outcome, err := split.Change(split.State{}, split.Settings{Source: source, HandOutTyped: true})
-	check(t, err)
+	must.NoError(t, err)
 	out, hidden := outcome.Offered, outcome.Hidden
 	config := learning(t, "teacher", string(out.CSV), label)
-	check(t, hidden.Prepare(config.Model.Card()))
+	must.NoError(t, hidden.Prepare(config.Model.Card()))
 	config.HiddenTest, config.Drop = hiddentest.Config{Offered: out, Test: hidden}, whole.Dropped
 	return config
 }
@@ -65,9 +65,9 @@ func testHiddenTargetsAndDroppedCellsNeverLeave(t *simulation.T) {
 		ana.waitUntilMeasured()
 
 		taken, err := hiddentest.FetchHandOut(t.Context(), t.Local.Machine, ana.link())
-		check(t, err)
+		must.NoError(t, err)
 		reply, err := bo.team.Cluster.Ask(t.Context(), bo.team.Refresh().Members[1].ID, cluster.Topic{Name: "board"}, []byte(board.Owner))
-		check(t, err)
+		must.NoError(t, err)
 		has(t, string(reply), `"tries":1`)
 		lacks(t, string(reply), `"figure":0\.0*[1-9]\d\d|"figure":[1-9][\d.]{3}`)
 		has(t, fmt.Sprint(ana.sent("bo")), "rows of your test:60")
@@ -121,7 +121,7 @@ func testOnlyMembersGetTheTable(t *simulation.T) {
 	eventually(t, `"name":"cy"`, func() any { return bo.asOwner("GET /board") })
 	old := cy.link()
 	_, err := ana.owner.Remove(t.Context(), "cy")
-	check(t, err)
+	must.NoError(t, err)
 	for _, from := range []running{ana, bo} {
 		old.URL = from.URL()
 		_, err = hiddentest.FetchHandOut(t.Context(), t.Local.Machine, old)
@@ -149,7 +149,7 @@ func testGuestsDoNotSeeAMemberWithMembersOnly(t *simulation.T) {
 	shy.MembersOnly = true
 	bo, cy := start(t, lab(t, "bo", patients(2, 150)), ana), start(t, shy, ana)
 	eventually(t, `"name":"shy"`, func() any { return bo.asOwner("GET /board") })
-	check(t, cy.Close())
+	must.NoError(t, cy.Close())
 	eventually(t, `"away":true`, func() any { return bo.asOwner("GET /board") })
 	for _, at := range []running{ana, bo} {
 		eventually(t, `"name":"bo"`, func() any { return at.stranger("GET /board") })
@@ -179,7 +179,7 @@ func testLocalInferenceScoresOnlyLentModelsOnTest(t *simulation.T) {
 func lending(t testing.TB, c node.Config) node.Config {
 	var err error
 	c.LentFile, err = lent.Encode(c.Model, "")
-	check(t, err)
+	must.NoError(t, err)
 	return c
 }
 
@@ -227,8 +227,8 @@ func testDroppingTestColumnCountsNoNewSubmission(t *simulation.T) {
 		if !regexp.MustCompile(`,bo,tree,0\.\d+,1,`).MatchString(board) {
 			t.Errorf("without %v: %s", drop, board)
 		}
-		check(t, bo.Close())
-		check(t, ana.Close())
+		must.NoError(t, bo.Close())
+		must.NoError(t, ana.Close())
 	}
 }
 
@@ -236,9 +236,9 @@ func testDroppingTestColumnCountsNoNewSubmission(t *simulation.T) {
 func keeping(t testing.TB, c node.Config, test string, drop ...string) node.Config {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "test.csv")
-	check(t, os.WriteFile(file, []byte(test), 0o600))
+	must.WriteFile(t, file, test)
 	var err error
 	c.HiddenTest.Test, err = split.OpenTest(t.Context(), file, c.Model.Card(), drop, nil)
-	check(t, err)
+	must.NoError(t, err)
 	return c
 }

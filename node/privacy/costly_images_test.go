@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/images"
 	"caucus/node/api"
 	"caucus/tests/simulation"
@@ -42,7 +43,7 @@ func testLabelledImagesOverLimitGetANote(t *simulation.T) {
 		test.Pictures = append(test.Pictures, images.Inline(append(file, byte(i), byte(i>>8))))
 	}
 	labels, err := ana.owner.AddTable(t.Context(), test)
-	check(t, err)
+	must.NoError(t, err)
 	has(t, labels.Note, "500 of 3500 rows exceed")
 }
 
@@ -55,11 +56,11 @@ func testConcurrentGuestImageRequestsAreLimited(t *simulation.T) {
 	ana := start(t, photographer(t, "ana"))
 	for range 2 { // the node waits for their questions
 		stranger, err := t.Local.Dial(t.Context(), &net.Dialer{}, strings.TrimPrefix(ana.URL(), "http://"))
-		check(t, err)
+		must.NoError(t, err)
 		defer stranger.Close()
 		fmt.Fprint(stranger, "POST /consensus HTTP/1.1\r\nHost: localhost\r\nContent-Length: 100\r\nExpect: 100-continue\r\n\r\n")
 		status, err := bufio.NewReader(stranger).ReadString('\n')
-		check(t, err)
+		must.NoError(t, err)
 		has(t, status, "100 Continue")
 	}
 	has(t, ana.stranger(`POST /consensus ["a"]`), "503 ", "try again")

@@ -12,6 +12,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
+	"caucus/internal/must"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
@@ -38,9 +39,9 @@ func TestLabelledRowsStayDistinctAfterColumnDrop(t *testing.T) {
 			config.Drop = dropYesterday
 			yesterday := start(t, config)
 			_, err := yesterday.owner.AddTable(t.Context(), people())
-			check(t, err)
+			must.NoError(t, err)
 			has(t, yesterday.asOwner("POST /labels/share"), "200")
-			check(t, yesterday.Close())
+			must.NoError(t, yesterday.Close())
 
 			config.Drop = []string{"name", "pulse"}
 			ana, pupil := start(t, config), lab(t, "bo", patients(2, 60))
@@ -55,7 +56,7 @@ func TestLabelledRowsStayDistinctAfterColumnDrop(t *testing.T) {
 			has(t, ana.asOwner(fmt.Sprintf(file, "Zebulon 0")), `"ana":500`, `"used":500`)
 			has(t, ana.asOwner(fmt.Sprintf(file, "Quillfeather")), `"ana":501`, `"used":501`)
 			has(t, ana.asOwner("POST /labels/share"), `"shared":501`)
-			check(t, bo.Close())
+			must.NoError(t, bo.Close())
 			lacks(t, newWitness(t, ana).askAll(), `Zebulon|Quillfeather|"id[0-9a-f]{24}`)
 		})
 	}
@@ -70,7 +71,7 @@ func testDuplicateLabelledRowsInOneFileStayDistinct(t *simulation.T) {
 	ana := start(t, lab(t, "ana", patients(1, 60)))
 	for range 2 { // the second time adds nothing
 		_, err := ana.owner.AddTable(t.Context(), nameless)
-		check(t, err)
+		must.NoError(t, err)
 		eventually(t, `"labels":500`, func() any { return ana.asOwner("GET /weights") })
 	}
 	lacks(t, newWitness(t, ana).askAll(), `"id[0-9a-f]`)
@@ -81,17 +82,17 @@ func testDuplicateLabelledRowsInOneFileStayDistinct(t *simulation.T) {
 // of one state folder, since the card's revision depends on the node's key.
 func allThatIsTold(t *simulation.T, csv string, token identity.Token, stateRoot string) string {
 	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "diagnosis", Drop: []string{"hiv"}})
-	check(t, err)
+	must.NoError(t, err)
 	c := lab(t, "ana", patients(1, 20))
 	c.Model, err = train.New(t.Context(), table, train.Options{Kind: "tree"})
-	check(t, err)
+	must.NoError(t, err)
 	c.Table, c.Groups, c.Drop, c.Token = table, centroids.FromDataset(table, 0, c.Model.Card()), table.Dropped, &token
 	c.LentFile, err = lent.Encode(c.Model, "")
-	check(t, err)
-	check(t, os.CopyFS(c.StateRoot, os.DirFS(stateRoot)))
+	must.NoError(t, err)
+	must.NoError(t, os.CopyFS(c.StateRoot, os.DirFS(stateRoot)))
 	ana := start(t, c)
 	_, err = ana.owner.AddTable(t.Context(), api.TestTable{CSV: strings.Join(strings.SplitAfter(csv, "\n")[:1200], "")})
-	check(t, err)
+	must.NoError(t, err)
 	has(t, ana.asOwner("POST /labels/share"), "200")
 	eventually(t, "Evaluated on", func() any { return ana.asOwner("GET /evaluate") }) // /evaluate waits for the folds
 	all := ana.stranger("GET /card") + ana.stranger("GET /predict?weight=70") + ana.stranger("GET /openapi.json")
@@ -99,13 +100,13 @@ func allThatIsTold(t *simulation.T, csv string, token identity.Token, stateRoot 
 	bo := newWitness(t, ana)
 	other := bo.team.Await(t.Context(), func(v *team.View) bool { return v.Members[1].HasFolds() && v.Members[1].LabelsDigest.Rows > 0 }).Members[1]
 	card, err := json.Marshal(other.Card)
-	check(t, err)
+	must.NoError(t, err)
 	all += fmt.Sprint(string(card), other.LabelsDigest.Rows, other.LabelsDigest.Hash) // Sequence is a random number
 	for _, topic := range []string{"labels", "copy"} {
 		stream, err := bo.team.Cluster.Fetch(t.Context(), other.ID, cluster.Topic{Name: topic}, nil)
-		check(t, err)
+		must.NoError(t, err)
 		answer, err := io.ReadAll(stream)
-		check(t, err)
+		must.NoError(t, err)
 		stream.Close()
 		all += string(answer)
 	}
@@ -120,8 +121,8 @@ func testDroppedCellChangesNoSharedByte(t *simulation.T) {
 	token := identity.NewToken()
 	stateRoot := t.TempDir()
 	folder, err := state.OpenFolder(stateRoot, "ana")
-	check(t, err)
-	check(t, folder.Close())
+	must.NoError(t, err)
+	must.NoError(t, folder.Close())
 	healthy := allThatIsTold(t, csv, token, stateRoot)
 	has(t, healthy, `"digest"`, `"summary"`, `"features"`)
 	if ill := allThatIsTold(t, strings.Replace(csv, "\nno,", "\nyes,", 1), token, stateRoot); ill != healthy {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/tests/simulation"
 )
 
@@ -54,7 +55,7 @@ func testLabelledRowsGoWithoutDroppedColumns(t *simulation.T) {
 	config := lab(t, "ana", patients(1, 60))
 	yesterday := start(t, config)
 	has(t, yesterday.asOwner(`POST /labels/table {"csv": "Full name,weight,diagnosis\nZebulon,61,well\n"}`), "200")
-	check(t, yesterday.Close())
+	must.NoError(t, yesterday.Close())
 
 	config.Drop = []string{"full_name"}
 	ana := start(t, config)
@@ -64,7 +65,7 @@ func testLabelledRowsGoWithoutDroppedColumns(t *simulation.T) {
 	has(t, member, `{"weight":61}`, `{"weight":99}`)
 	lacks(t, member, secrets)
 	kept, err := os.ReadFile(filepath.Join(config.StateRoot, "ana", "labels.jsonl"))
-	check(t, err)
+	must.NoError(t, err)
 	has(t, string(kept), "Zebulon") // what was stored stays whole
 	lacks(t, string(kept), "Quillfeather")
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"caucus/cluster"
+	"caucus/internal/must"
 	"caucus/node/api"
 	"caucus/node/privacy"
 	"caucus/tests/simulation"
@@ -31,7 +32,7 @@ func testGateRejectsContentWithoutPrivacyRule(t *simulation.T) {
 		has(t, fmt.Sprint(err), "no privacy rule allows")
 	}
 	_, err := c.Ask(t.Context(), ana, cluster.Topic{Name: "card", Request: cluster.SingleItem(api.SentNothing)}, nil)
-	check(t, err)
+	must.NoError(t, err)
 }
 
 func TestGateGuardsTrainingRows(t *testing.T) {
@@ -74,7 +75,7 @@ func testSampleIsCountedAndCannotBeFetched(t *simulation.T) {
 	time.Sleep(time.Minute)
 	reply, err := bo.team.Cluster.Ask(t.Context(), bo.team.Refresh().Members[1].ID, cluster.Topic{Name: "gain"}, nil)
 	var gain api.Gain
-	check(t, cmp.Or(err, json.Unmarshal(reply, &gain)))
+	must.NoError(t, cmp.Or(err, json.Unmarshal(reply, &gain)))
 	checkRules(t, gain)
 	for line := range strings.Lines(bo.askAll()) {
 		if strings.HasPrefix(line, askedRows) {

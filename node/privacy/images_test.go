@@ -17,6 +17,7 @@ import (
 	"sync"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
@@ -34,7 +35,7 @@ const position = "52.5163 N 13.3777 E"
 func photo(t testing.TB, shade uint8, width int, orientation byte) []byte {
 	plain := image.NewPaletted(image.Rect(0, 0, width, 40), color.Palette{color.Gray{shade}})
 	var file bytes.Buffer
-	check(t, jpeg.Encode(&file, plain, nil))
+	must.NoError(t, jpeg.Encode(&file, plain, nil))
 	segment := func(marker byte, content string) []byte {
 		return append([]byte{0xff, marker, 0, byte(2 + len(content))}, content...)
 	}
@@ -45,9 +46,9 @@ func photo(t testing.TB, shade uint8, width int, orientation byte) []byte {
 // linkTo saves a picture, and returns a cell that links to it.
 func linkTo(t testing.TB, name string, file []byte) string {
 	path := filepath.Join(t.TempDir(), name)
-	check(t, os.WriteFile(path, file, 0o600))
+	must.WriteFile(t, path, file)
 	link, err := images.Cell(t.Context(), path, true)
-	check(t, err)
+	must.NoError(t, err)
 	return link
 }
 
@@ -56,14 +57,14 @@ func photographer(t *simulation.T, name string) node.Config {
 	folder := t.TempDir()
 	for i := range 20 {
 		path := filepath.Join(folder, []string{"night", "day"}[i/10], fmt.Sprint(i, ".jpg"))
-		check(t, os.MkdirAll(filepath.Dir(path), 0o700))
-		check(t, os.WriteFile(path, photo(t, uint8(i*5+i/10*120), 40, 1), 0o600))
+		must.NoError(t, os.MkdirAll(filepath.Dir(path), 0o700))
+		must.WriteFile(t, path, photo(t, uint8(i*5+i/10*120), 40, 1))
 	}
 	c := lab(t, name, patients(1, 20))
 	table, err := dataset.Open(folder, dataset.Options{})
-	check(t, err)
+	must.NoError(t, err)
 	c.Model, err = train.New(t.Context(), table, train.Options{Kind: train.Auto})
-	check(t, err)
+	must.NoError(t, err)
 	c.Table, c.Groups = table, centroids.FromDataset(table, 0, c.Model.Card())
 	return c
 }
@@ -100,7 +101,7 @@ func startApp(t *simulation.T, team running) (*photoApp, running, node.Config) {
 	server := t.Local.Serve("127.0.0.1:0", app)
 	var err error
 	c.Model, err = upstream.Open(t.Context(), server, upstream.Options{Machine: t.Local.Machine, Target: ml.ImageTarget, Labels: []string{"day", "night"}})
-	check(t, err)
+	must.NoError(t, err)
 	c.Table, c.Groups = nil, nil
 	cy := start(t, c, team)
 	team.waitUntilMeasured()
@@ -113,18 +114,18 @@ func (n running) upload(path string, file []byte) string {
 	var body bytes.Buffer
 	form := multipart.NewWriter(&body)
 	part, err := form.CreateFormFile("file", "at home.jpg")
-	check(n.t, err)
+	must.NoError(n.t, err)
 	part.Write(file)
 	form.Close()
 	reply, err := n.t.Local.Client().Post(n.URL()+path, form.FormDataContentType(), &body)
-	check(n.t, err)
+	must.NoError(n.t, err)
 	defer reply.Body.Close()
 	text, _ := io.ReadAll(reply.Body)
 	return fmt.Sprint(reply.StatusCode, " ", string(text))
 }
 
 func stored(t testing.TB, folder string) (all string) {
-	check(t, fs.WalkDir(os.DirFS(folder), ".", func(path string, _ fs.DirEntry, _ error) error {
+	must.NoError(t, fs.WalkDir(os.DirFS(folder), ".", func(path string, _ fs.DirEntry, _ error) error {
 		content, _ := os.ReadFile(filepath.Join(folder, path))
 		all += string(content)
 		return nil
@@ -151,10 +152,10 @@ func testImagesAreSentOnlyToAppsAndWithoutMetadata(t *simulation.T) {
 		has(t, ana.upload("/consensus?wait=all", file), `200 {"prediction":0,"label":"day"`, `"counted":3`)
 	}
 	_, err := ana.owner.Evaluate(t.Context(), api.TestTable{CSV: "picture,label\nat home.jpg,day\n", Pictures: []string{link}})
-	check(t, err)
+	must.NoError(t, err)
 	inline := images.Inline(photo(t, 20, 40, 1))
 	_, err = ana.owner.AddLabels(t.Context(), []api.Labelled{{Features: row(link), Label: "day"}, {Features: row(inline), Label: "night"}})
-	check(t, err)
+	must.NoError(t, err)
 	ana.waitUntilMeasured()
 
 	got := app.uploads()
@@ -208,7 +209,7 @@ func testImageNodeRejectsGuestLinksAndNonImageInput(t *simulation.T) {
 	table := start(t, lab(t, "bo", patients(1, 40)), ana)
 	eventually(t, "it uses tabular data", func() any { return ana.asOwner("GET /members") })
 	members, err := ana.owner.Members(t.Context())
-	check(t, err)
+	must.NoError(t, err)
 	has(t, ana.upload("/via/"+members.Members[1].ID+"/predict", photo(t, 240, 40, 1)), "bo is not queried")
 	eventually(t, "it classifies images, and this node uses tabular data", func() any { return table.asOwner("GET /members") })
 }

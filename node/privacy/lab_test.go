@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
@@ -57,9 +58,9 @@ func lab(t *simulation.T, name, rows string) node.Config {
 func learning(t *simulation.T, name, text, label string) node.Config {
 	t.Helper()
 	table, err := dataset.Read(strings.NewReader(text), dataset.Options{Label: label})
-	check(t, err)
+	must.NoError(t, err)
 	model, err := train.New(t.Context(), table, train.Options{Kind: "tree"})
-	check(t, err)
+	must.NoError(t, err)
 	return node.Config{
 		Name: name, Model: model, Table: table, Groups: centroids.FromDataset(table, 0, model.Card()),
 		Listen: "127.0.0.1:0", StateRoot: t.TempDir(), Log: slog.New(slog.DiscardHandler),
@@ -94,20 +95,20 @@ func (n running) send(request, password string) string {
 	n.t.Helper()
 	parts := strings.SplitN(request+" ", " ", 3)
 	r, err := http.NewRequest(parts[0], n.URL()+parts[1], strings.NewReader(strings.TrimSpace(parts[2])))
-	check(n.t, err)
+	must.NoError(n.t, err)
 	r.Header.Set("Authorization", "Bearer "+password)
 	reply, err := n.t.Local.Client().Do(r)
-	check(n.t, err)
+	must.NoError(n.t, err)
 	defer reply.Body.Close()
 	body, err := io.ReadAll(reply.Body)
-	check(n.t, err)
+	must.NoError(n.t, err)
 	return fmt.Sprint(reply.StatusCode, " ", string(body))
 }
 
 // sent returns the counts of the sheet for a member, or for the strangers.
 func (n running) sent(to string) map[string]int {
 	sheet, err := n.owner.Privacy(n.t.Context())
-	check(n.t, err)
+	must.NoError(n.t, err)
 	counts := map[string]int{}
 	for _, sent := range sheet.Sent {
 		if sent.Name == cmp.Or(to, "all strangers") {
@@ -129,17 +130,10 @@ func row(values ...string) *api.Features {
 	return f
 }
 
-func check(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // eventually waits until what ask returns has a text.
 func eventually(t testing.TB, want string, ask func() any) {
 	t.Helper()
-	nodetest.Await(t, func() error {
+	must.Eventually(t, func() error {
 		if got := fmt.Sprint(ask()); !strings.Contains(got, want) {
 			return fmt.Errorf("got %s, want %s", got, want)
 		}

@@ -14,6 +14,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/state"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node"
 	"caucus/node/api"
@@ -44,7 +45,7 @@ func newWitness(t *simulation.T, n running) *witness {
 func witnessOf(t *simulation.T, bo node.Config, n running) *witness {
 	w := &witness{Model: bo.Model, t: t, counts: map[string]int{}}
 	folder, err := state.OpenFolder(bo.StateRoot, "bo")
-	check(t, err)
+	must.NoError(t, err)
 	t.Cleanup(func() { folder.Close() })
 	nowhere := func() string { return "" }
 	rounds := cluster.RecordsConfig{Validate: func(round []byte) error {
@@ -52,7 +53,7 @@ func witnessOf(t *simulation.T, bo node.Config, n running) *witness {
 		return nil
 	}}
 	c, err := cluster.New(cluster.Config{Machine: t.Local.Machine, Folder: folder, Local: nowhere, Public: nowhere, Log: bo.Log, Records: rounds})
-	check(t, err)
+	must.NoError(t, err)
 	t.Cleanup(func() { c.Close() })
 	c.SetGate(func(m cluster.Message) ([]byte, error) {
 		if gate := w.gate.Load(); gate != nil {
@@ -65,7 +66,7 @@ func witnessOf(t *simulation.T, bo node.Config, n running) *witness {
 	})
 	w.team = team.New(c, folder, bo.Log, w, team.Card{Groups: bo.Groups})
 	t.Cleanup(func() { w.team.Close() })
-	check(t, cmp.Or(c.Start(t.Context()), c.Joiner.Join(t.Context(), n.link())))
+	must.NoError(t, cmp.Or(c.Start(t.Context()), c.Joiner.Join(t.Context(), n.link())))
 	w.team.AwaitCards(t.Context())
 	return w
 }
@@ -90,12 +91,12 @@ func (w *witness) askAll() string {
 	w.note("member", 0, fmt.Sprint(other.Member))
 	for _, topic := range []string{"card", "met"} {
 		answer, err := c.Ask(ctx, other.ID, cluster.Topic{Name: topic}, nil)
-		check(w.t, err)
+		must.NoError(w.t, err)
 		w.note(api.SentLabelled, strings.Count(string(answer), `"features"`), answer)
 	}
 	for _, topic := range []string{"labels", "copy"} {
 		stream, err := c.Fetch(ctx, other.ID, cluster.Topic{Name: topic}, nil)
-		check(w.t, err)
+		must.NoError(w.t, err)
 		answer, _ := io.ReadAll(stream) // who does not lend breaks off
 		stream.Close()
 		if topic == "copy" {
@@ -109,7 +110,7 @@ func (w *witness) askAll() string {
 		odd[i] = odd[i][:len(other.Columns)]
 	}
 	votes, err := other.Vote(ctx, odd, 0)
-	check(w.t, err)
+	must.NoError(w.t, err)
 	w.note(api.SentVotes, len(votes), fmt.Sprint(votes))
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -142,9 +143,9 @@ func probe(n running) (all string) {
 	n.t.Helper()
 	var document struct{ Paths map[string]map[string]any }
 	_, text, _ := strings.Cut(n.asOwner("GET /openapi.json"), " ")
-	check(n.t, json.Unmarshal([]byte(text), &document))
+	must.NoError(n.t, json.Unmarshal([]byte(text), &document))
 	members, err := n.owner.Members(n.t.Context())
-	check(n.t, err)
+	must.NoError(n.t, err)
 	requests := []string{
 		"GET /", "GET /docs", "GET /openapi.json", "GET /events", "GET /metrics", "GET /v2", "GET /nothing",
 		"GET /v2/models/consensus", `POST /consensus/table {"csv": "weight,doctor\n1e9,Dr Quillfether\n"}`,
@@ -205,7 +206,7 @@ func testPrivacyReportCountsWhatWasSent(t *simulation.T) {
 	const want = "map[cards:1 votes:5]"
 	has(t, fmt.Sprint(ana.sent("")), want)
 
-	check(t, ana.Close())
+	must.NoError(t, ana.Close())
 	nextDay := start(t, config)
 	has(t, fmt.Sprint(nextDay.sent(""), nextDay.sent("bo")), want, "copies:1", "rows of questions:5")
 }
@@ -270,7 +271,7 @@ func testLocalInferenceBlocksRemoteModelOnEveryRoute(t *simulation.T) {
 		config.Model, config.Here = elsewhere{config.Model, t}, here == ""
 		ana := start(t, config)
 		members, err := ana.owner.Members(t.Context())
-		check(t, err)
+		must.NoError(t, err)
 		const (
 			one    = ` {"weight": 187.6543}`
 			tensor = ` {"inputs": [{"shape": [4], "data": [187.6543, 1, 1, 1]}]}`

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"caucus/cluster"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/train"
 	"caucus/node/addon/labels"
@@ -211,11 +212,11 @@ func TestSharedValuesObeyPrivacyRules(t *testing.T) {
 			c := learning(t, "ana", header+patients(1, 210)+planted, target)
 			ana := start(t, c)
 			stranger, err := api.NewClient(ana.URL(), "").On(t.Local.Machine).Card(t.Context())
-			check(t, err)
+			must.NoError(t, err)
 			var file bytes.Buffer
-			check(t, c.Model.(ml.BuiltIn).SaveCopy(&file))
+			must.NoError(t, c.Model.(ml.BuiltIn).SaveCopy(&file))
 			copied, err := train.Load(&file)
-			check(t, err)
+			must.NoError(t, err)
 			lent := copied.Card()
 			checkRules(t, stranger, newWitness(t, ana).team.Refresh().Members[1].Card, lent.Number, lent.Facts)
 
@@ -223,7 +224,7 @@ func TestSharedValuesObeyPrivacyRules(t *testing.T) {
 			var many api.Predictions
 			const row = `{"weight": 500, "diagnosis": "no such word"}`
 			for request, reply := range map[string]any{"/consensus?why=true " + row: &one, `/predict {"instances": [` + row + `]}`: &many} {
-				check(t, json.Unmarshal([]byte(strings.TrimPrefix(ana.stranger("POST "+request), "200 ")), reply))
+				must.NoError(t, json.Unmarshal([]byte(strings.TrimPrefix(ana.stranger("POST "+request), "200 ")), reply))
 			}
 			checkRules(t, one, many)
 		})
@@ -254,7 +255,7 @@ func testEveryGossipedRoundFieldHasPrivacyRule(t *simulation.T) {
 	eventually(t, before, func() any { return bo.askAll() })
 	_, message, _ := strings.Cut(bo.askAll(), before)
 	var fields map[string]any
-	check(t, json.NewDecoder(strings.NewReader(message)).Decode(&fields))
+	must.NoError(t, json.NewDecoder(strings.NewReader(message)).Decode(&fields))
 	for field := range fields {
 		if rules["round"][field] == nil {
 			t.Errorf("%s is told of a round, and has no rule", field)

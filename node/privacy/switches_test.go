@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node"
 	"caucus/node/api"
@@ -56,14 +57,14 @@ func testMembersOnlyHoldsAtTeammates(t *simulation.T) {
 	const question = "GET /consensus?weight=70&wait=all"
 	eventually(t, "copy", func() any { return bo.asOwner(question) })
 	members, err := anabel.owner.Members(t.Context())
-	check(t, err)
+	must.NoError(t, err)
 	via := "GET /via/" + members.Self + "/predict?weight=70"
 	has(t, bo.asOwner(via), "200")
 	has(t, bo.asOwner("GET /card"), `"max":190`)
 
 	for _, away := range []bool{false, true} {
 		if away {
-			check(t, anabel.Close())
+			must.NoError(t, anabel.Close())
 			eventually(t, api.Offline, func() any { return bo.asOwner("GET /members") })
 		}
 		has(t, bo.asOwner(question), `"counted":2`)
@@ -110,7 +111,7 @@ func testSavedPrivacyReportEscapesText(t *simulation.T) {
 	var page strings.Builder
 	facts := lab(t, "</title>"+tag, rows).PrivacyFacts()
 	facts.Card.Target = "x\n# Nothing leaves"
-	check(t, privacy.Page.Execute(&page, facts.Report()))
+	must.NoError(t, privacy.Page.Execute(&page, facts.Report()))
 	has(t, page.String(), "&lt;img src=x onerror=alert(1)&gt;")
 	lacks(t, page.String(), "<img|<h2>Nothing")
 }
@@ -171,7 +172,7 @@ func testPrivacyReportCountsRowsSentToRemoteModel(t *simulation.T) {
 	far := start(t, config)
 	for server, want := range map[string]int{near.URL(): 0, far.URL(): 3} {
 		model, err := upstream.Open(t.Context(), server, upstream.Options{Machine: t.Local.Machine})
-		check(t, err)
+		must.NoError(t, err)
 		ana := start(t, node.Config{Name: "ana", Model: model, Listen: config.Listen, StateRoot: t.TempDir(), Log: config.Log})
 		before := ana.sent("models.example")[api.SentToModel]
 		has(t, ana.asOwner(`POST /predict {"instances": [{"weight": 60}, {"weight": 70}, {"weight": 80}]}`), "200")

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/node/input"
@@ -18,9 +19,7 @@ func TestWhichMissingFeatureExcusesAMember(t *testing.T) {
 		csv += fmt.Sprintf("%d,%d,%d,a\n%[2]d,%[1]d,,b\n", i%7, i%5, i%3)
 	}
 	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	e := &Evaluator{Config: Config{Table: table}}
 	rows := input.Rows{
 		Names:  input.NewNames([]string{"rare", "sparse"}),

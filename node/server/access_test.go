@@ -10,6 +10,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/state"
+	"caucus/internal/must"
 	"caucus/node/server"
 	"caucus/node/team"
 	"caucus/tests/simulation"
@@ -18,15 +19,11 @@ import (
 // newTeam returns a team of one member, for a server without a node.
 func newTeam(t *simulation.T) *team.Team {
 	folder, err := state.OpenFolder(t.TempDir(), "ana")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	t.Cleanup(func() { folder.Close() })
 	log, noURL := slog.New(slog.DiscardHandler), func() string { return "" }
 	c, err := cluster.New(cluster.Config{Machine: t.Local.Machine, Folder: folder, Local: noURL, Public: noURL, Log: log})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	t.Cleanup(func() { c.Close() })
 	alone := team.New(c, folder, log, survival{}, team.Card{})
 	t.Cleanup(func() { alone.Close() })

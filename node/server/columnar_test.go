@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/node/api/columnar"
@@ -19,9 +20,7 @@ func testColumnarRequests(t *simulation.T) {
 	ana, _ := startEcho(t, "ana", "town", bo)
 	post := func(meta map[string]any, columns ...columnar.Column) (int, string) {
 		body, err := columnar.Encode(len(columns[0].Cells), columns, meta)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		resp, got := ask(t, ana, "POST", "/consensus?wait=all", string(body), "Content-Type: "+columnar.ContentType)
 		return resp.StatusCode, got
 	}

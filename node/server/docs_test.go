@@ -11,6 +11,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"caucus/internal/must"
 	"caucus/node"
 	"caucus/node/nodetest"
 	"caucus/tests/headless"
@@ -24,9 +25,7 @@ func TestDocsCanBeTried(t *testing.T) {
 	defer cancel()
 	ctx, cancel = chromedp.NewContext(ctx)
 	defer cancel()
-	if err := chromedp.Do(ctx, chromedp.EmulateViewport(1280, 2000), chromedp.Navigate(n.URL()+"/docs")); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, chromedp.Do(ctx, chromedp.EmulateViewport(1280, 2000), chromedp.Navigate(n.URL()+"/docs")))
 	ctx, cancel = context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
 	if first, err := chromedp.Run(ctx, chromedp.Text(chromedp.CSS(".opblock-summary-path"))); err != nil || !strings.HasSuffix(first, "/consensus") {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/node/addon/labels"
 	"caucus/node/server"
 	"caucus/tests/simulation"
@@ -17,9 +18,7 @@ func TestLabelledTableOfACancelledRequestIsNotStored(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		s := &server.Server{Team: newTeam(t), Password: func() string { return "secret" }}
 		store, err := labels.Start(s, labels.Config{}, nil)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		handler := s.Handler()
 		label := func(ctx context.Context) (stored int) {
 			table := strings.NewReader(`{"csv": "Age,method,Survived\n61,air,yes\n20,sea,no\n"}`)

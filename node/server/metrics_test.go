@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/node"
 	"caucus/node/nodetest"
 	"caucus/node/server"
@@ -47,9 +48,7 @@ func TestMetricsReference(t *testing.T) {
 	}
 	page += metricsFooter
 	if *update {
-		if err := os.WriteFile(path, []byte(page), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, os.WriteFile(path, []byte(page), 0o644))
 	}
 	if saved, err := os.ReadFile(path); err != nil || string(saved) != page {
 		t.Errorf("%s is out of date: run make docs (error: %v)", path, err)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/node"
 	"caucus/tests/simulation"
 )
@@ -30,9 +31,7 @@ func testOpenAPIDescribesEverything(t *simulation.T) {
 			Schemas map[string]struct{ Properties map[string]described }
 		}
 	}
-	if err := json.Unmarshal([]byte(text), &document); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, json.Unmarshal([]byte(text), &document))
 	if _, ok := document.Components.Schemas["ApiVote"].Properties["knows"]; !ok || document.Paths["/labels"] == nil {
 		t.Fatalf("the document lacks a known field or an add-on's route: %.500s", text)
 	}
@@ -80,9 +79,7 @@ func TestEveryRouteIsDocumented(t *testing.T) {
 		}
 		return err
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 }
 
 func TestJSONIsReadableInATerminal(t *testing.T) { simulation.Run(t, testJSONIsReadableInATerminal) }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node"
 	"caucus/node/nodetest"
@@ -36,9 +37,7 @@ func testForParameterMayNameAnUnusedColumn(t *simulation.T) {
 		{"/consensus?Age=60&here=ture", 400, "here=true"},
 	} {
 		reply, err := t.Local.Client().Get(n.URL() + c.path)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		text, _ := io.ReadAll(reply.Body)
 		reply.Body.Close()
 		if reply.StatusCode != c.status || !strings.Contains(string(text), c.says) {

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"caucus/cluster/identity"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node"
 	"caucus/node/api"
@@ -53,22 +54,16 @@ func start(t *simulation.T, c node.Config) *node.Node {
 func ask(t *simulation.T, n *node.Node, method, path, body string, headers ...string) (*http.Response, string) {
 	t.Helper()
 	req, err := http.NewRequest(method, n.URL()+path, strings.NewReader(body))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	for _, h := range headers {
 		name, value, _ := strings.Cut(h, ": ")
 		req.Header.Set(name, value)
 	}
 	resp, err := t.Local.Client().Do(req)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer resp.Body.Close()
 	text, err := io.ReadAll(resp.Body)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return resp, string(text)
 }
 
@@ -148,9 +143,7 @@ func testResponseStatusAndContentType(t *simulation.T) {
 	ana := start(t, node.Config{Name: "ana"})
 	link := nodetest.Link(t, ana)
 	start(t, node.Config{Name: "bo", Join: []identity.Link{link}})
-	if err := os.Rename(filepath.Join(root, "nodes", "ana"), filepath.Join(root, "gone")); err != nil { // ana cannot write down the new token
-		t.Fatal(err)
-	}
+	must.NoError(t, os.Rename(filepath.Join(root, "nodes", "ana"), filepath.Join(root, "gone"))) // ana cannot write down the new token
 	password := nodetest.Password(ana)
 	for _, c := range []struct {
 		method, path, accept string

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/table"
 	"caucus/node/api"
 	"caucus/node/api/columnar"
@@ -19,9 +20,7 @@ func testColumnarTable(t *simulation.T) {
 	post := func(rows, forms int, names ...string) (int, string) {
 		meta := api.TableMeta{Names: names, Table: api.Table{Forms: make([]table.Form, forms), Probabilities: true}}
 		body, err := columnar.Encode(rows, []columnar.Column{{Numbers: slices.Repeat([]float64{60}, rows)}}, meta)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		resp, got := ask(t, ana, "POST", "/consensus/table", string(body), "Content-Type: "+columnar.ContentType)
 		return resp.StatusCode, got
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"caucus/cluster/identity"
+	"caucus/internal/must"
 	"caucus/tests/proxy"
 )
 
@@ -28,9 +29,7 @@ type tunnel struct {
 
 func newTunnel(t *testing.T, to *machine) *tunnel {
 	l, err := net.Listen("tcp", to.router+":0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	tunnel := &tunnel{url: "http://" + l.Addr().String(), node: to.address + ":5001"}
 	server := &http.Server{Handler: tunnel}
 	go server.Serve(l)
@@ -89,9 +88,7 @@ func TestTeamBehindTunnel(t *testing.T) {
 		return first.requests.Load() == before
 	})
 	link, err := identity.ParseLink(knn.invite)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	for _, secret := range []string{"5.12345", "sepal", "setosa", link.Token.String(), string(link.Token[:])} {
 		if strings.Contains(first.seen.String(), secret) {
 			t.Errorf("the tunnel saw %q", secret)

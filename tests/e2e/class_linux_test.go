@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"caucus/bench/goal"
+	"caucus/internal/must"
 	"caucus/ml/train"
 	"caucus/node/api"
 )
@@ -29,9 +30,7 @@ func TestClass(t *testing.T) {
 	var training []*exec.Cmd
 	for i := range students {
 		training = append(training, m.command(program, "train", handedOut, "--label", "Status", "--model", kinds[i%len(kinds)]))
-		if err := training[i].Start(); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, training[i].Start())
 	}
 	for _, cmd := range training {
 		if err := cmd.Wait(); err != nil {

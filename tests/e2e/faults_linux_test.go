@@ -21,6 +21,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/node/api"
 )
 
@@ -28,9 +29,7 @@ import (
 func (n *node) memory() int {
 	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", n.cmd.Process.Pid))
 	kB, err := strconv.Atoi(string(regexp.MustCompile(`VmHWM:\s*(\d*)`).FindSubmatch(status)[1]))
-	if err != nil {
-		n.t.Fatal(err)
-	}
+	must.NoError(n.t, err)
 	return kB >> 10
 }
 
@@ -85,9 +84,7 @@ func TestNodeSurvivesFileDescriptorExhaustion(t *testing.T) {
 	var idle []net.Conn
 	for range 80 {
 		c, err := net.Dial("tcp", knn.machine.address+":5001")
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		idle = append(idle, c)
 	}
 	waitFor(t, "the node says why it does not answer", func() bool { return knn.output.find("(accept.*: too many open files)") != "" })

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/api"
 )
@@ -31,9 +32,7 @@ func (n *node) learnsFrom() int {
 	req, _ := http.NewRequest(http.MethodGet, n.URL+"/labels", nil)
 	req.Header.Set("Authorization", "Bearer "+n.Password)
 	resp, err := http.DefaultClient.Do(req)
-	if err != nil {
-		n.t.Fatal(err)
-	}
+	must.NoError(n.t, err)
 	defer resp.Body.Close()
 	var labels api.Labels
 	json.NewDecoder(resp.Body).Decode(&labels)

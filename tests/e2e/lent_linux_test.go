@@ -5,13 +5,13 @@ package e2e
 import (
 	"bytes"
 	"fmt"
-	"os"
 	"path/filepath"
 	"syscall"
 	"testing"
 	"time"
 
 	"caucus/bench/goal"
+	"caucus/internal/must"
 )
 
 // TestLent has a team of three forests answer a million rows: each member at home behind a line that sends
@@ -24,9 +24,7 @@ func TestLent(t *testing.T) {
 		fmt.Fprintf(&csv, "%.1f,%.1f,%.1f,%.1f\n", 4.3+float64(i%36)/10, 2+float64(i%24)/10, 1+float64(i%59)/10, 0.1+float64(i%24)/10)
 	}
 	path := filepath.Join(t.TempDir(), "rows.csv")
-	if err := os.WriteFile(path, csv.Bytes(), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, path, csv.Bytes())
 	seconds := map[bool]float64{}
 	for _, lend := range []bool{false, true} {
 		var team []*node

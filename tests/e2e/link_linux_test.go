@@ -4,11 +4,12 @@ package e2e
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
+
+	"caucus/internal/must"
 )
 
 func (w *wifi) newMachine(t *testing.T) *machine {
@@ -66,9 +67,7 @@ func TestJoinViaLocalPeerWhenInviterIsUnreachable(t *testing.T) {
 	for i := range 60 {
 		rows = append(rows, fmt.Sprintf("%d,%s,%c", 30+i%2*100+i%17, []string{"plum", "pear"}[i%2], 'a'+i%3))
 	}
-	if err := os.WriteFile(file, []byte(strings.Join(rows, "\n")), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, file, strings.Join(rows, "\n"))
 	ana := newMachine(t).serve(file, "--label", "fruit")
 	w.newMachine(t).serve(file, "--join", ana.invite)
 	laptop := w.newMachine(t)

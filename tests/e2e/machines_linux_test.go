@@ -21,6 +21,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/api"
 	testprogram "caucus/tests/program"
@@ -191,9 +192,7 @@ func (m *machine) start(program string, args ...string) *node {
 	n := &node{t: m.t, machine: m, program: program, output: &output{}}
 	n.cmd = m.command(program, append([]string{"serve"}, args...)...)
 	n.cmd.Stdout, n.cmd.Stderr = n.output, n.output
-	if err := n.cmd.Start(); err != nil {
-		m.t.Fatal(err)
-	}
+	must.NoError(m.t, n.cmd.Start())
 	m.t.Cleanup(func() {
 		n.stop(syscall.SIGKILL)
 		if m.t.Failed() {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"caucus/bench/goal"
+	"caucus/internal/must"
 )
 
 // TestMany starts as many nodes as CAUCUS_MANY says at once on one machine, and asks each of them. Then 10 are
@@ -82,9 +83,7 @@ func (n *node) lists(many int) bool {
 // sent returns how many bytes programs on this machine have sent to each other.
 func (m *machine) sent() int {
 	text, err := exec.Command("ip", "netns", "exec", m.name, "cat", "/proc/net/dev").Output()
-	if err != nil {
-		m.t.Fatal(err)
-	}
+	must.NoError(m.t, err)
 	_, line, _ := strings.Cut(string(text), "lo:")
 	bytes, _ := strconv.Atoi(strings.Fields(line)[0])
 	return bytes

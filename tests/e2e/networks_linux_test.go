@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/node/api"
 	"caucus/tests/proxy"
 )
@@ -177,9 +178,7 @@ func TestPublicURLWithPathAndContainerNotice(t *testing.T) {
 	t.Parallel()
 	server, container := newMachine(t), newMachine(t)
 	l, err := net.Listen("tcp", server.router+":0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	behind := proxy.To("http://"+server.address+":5001", http.DefaultTransport)
 	web := &http.Server{Handler: http.StripPrefix("/caucus", behind)}
 	go web.Serve(l)
@@ -223,9 +222,7 @@ func TestWebProxy(t *testing.T) {
 		io.Copy(caller, node)
 	})}
 	l, err := net.Listen("tcp", laptop.router+":0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	go proxy.Serve(l)
 	t.Cleanup(func() { proxy.Close() })
 	laptop.env = []string{"http_proxy=http://" + l.Addr().String(), "https_proxy=http://" + l.Addr().String()}

@@ -17,6 +17,7 @@ import (
 	"syscall"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/api"
 )
@@ -129,9 +130,7 @@ func (a generatedApp) flags(t *testing.T) []string {
 		table = fmt.Appendf(table, "%v,%d,%s\n", x, i%7, target)
 	}
 	file := filepath.Join(t.TempDir(), "table.csv")
-	if err := os.WriteFile(file, table, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, file, table)
 	return append(task, "--data", file, "--label", a.target)
 }
 
@@ -157,9 +156,7 @@ func (a generatedApp) read(t *testing.T, flags []string) (r readingResult) {
 		}
 	}
 	members, err := n.Members(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	r.Notes = members.Members[0].Notes
 	return r
 }

@@ -25,6 +25,7 @@ import (
 	"time"
 
 	system "caucus/cluster/machine"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/api"
 )
@@ -75,9 +76,7 @@ func TestARollingRestartFailsNoAcceptedRequest(t *testing.T) {
 // slowModelServer serves an app for the flowers. It takes 2 s for the values of postRow, and notes them in seen.
 func slowModelServer(t *testing.T, host string, seen *sync.Map) (url string) {
 	listener, err := net.Listen("tcp", host+":0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	t.Cleanup(func() { listener.Close() })
 	go http.Serve(listener, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/predict" || !r.URL.Query().Has("feature0") {
@@ -218,9 +217,7 @@ func (m *machine) nginx(site string, clients ...*machine) *system.Machine {
 	write(m.t, file, fmt.Sprintf("daemon off; pid %s.pid; error_log stderr; events {}\nhttp {\n%s\n}", file, site))
 	cmd := m.command("nginx", "-e", "stderr", "-c", file)
 	cmd.Stderr = os.Stderr
-	if err := cmd.Start(); err != nil {
-		m.t.Fatal(err)
-	}
+	must.NoError(m.t, cmd.Start())
 	m.t.Cleanup(func() {
 		cmd.Process.Signal(syscall.SIGTERM)
 		cmd.Wait()
@@ -247,15 +244,11 @@ func (m *machine) writeCertificate() *x509.CertPool {
 func read(t *testing.T, path string) string {
 	t.Helper()
 	text, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return string(text)
 }
 
 func write(t *testing.T, path, text string) {
 	t.Helper()
-	if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, os.WriteFile(path, []byte(text), 0o644))
 }

@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"caucus/internal/must"
 )
 
 // unitSetting returns a value of the systemd unit, or else the default of systemd.
@@ -35,9 +37,7 @@ func givesUp(t *testing.T, code int, runTime time.Duration) bool {
 		return d
 	}
 	burst, err := strconv.Atoi(unitSetting(t, "StartLimitBurst", "5"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return time.Duration(burst)*(runTime+seconds("RestartSec", "0.1")) < seconds("StartLimitIntervalSec", "10")
 }
 

@@ -5,9 +5,10 @@ package e2e
 import (
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"testing"
+
+	"caucus/internal/must"
 )
 
 // parcels writes a table with labels like 007, which any model gets right. Tables of other sizes have other rows.
@@ -17,9 +18,7 @@ func parcels(t *testing.T, rows int) string {
 		text += fmt.Sprintf("%d.%d1,%d kg,%s\n", 2+20*(i%3)+i%2, 10*rows+i, 5+20*(i%3), []string{"007", "010", "042"}[i%3])
 	}
 	file := filepath.Join(t.TempDir(), "parcels.csv")
-	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, file, text)
 	return file
 }
 
@@ -37,8 +36,6 @@ func loans(t *testing.T, rows int) string {
 			2+8*random.Float64(), random.IntN(4), status, job, []string{"rent", "own"}[random.IntN(2)], random.IntN(12))
 	}
 	file := filepath.Join(t.TempDir(), "loans.csv")
-	if err := os.WriteFile(file, text, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, file, text)
 	return file
 }

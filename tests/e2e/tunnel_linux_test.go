@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"caucus/cluster/tunnel/tunneltest"
+	"caucus/internal/must"
 )
 
 // prints waits until a node has printed something, and returns what the brackets in the pattern match.
@@ -122,9 +123,7 @@ func TestTunnelWithOpenSSH(t *testing.T) {
 	sh(t, `mkdir -p /run/sshd; ssh-keygen -q -t ed25519 -N "" -f DIR/key`, "DIR", dir)
 	cmd := lab.command(sshd, "-D", "-f", os.DevNull, "-h", dir+"/key", "-oAuthorizedKeysFile="+keys,
 		"-oStrictModes=no", "-oPidFile=none", "-oGatewayPorts=clientspecified")
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, cmd.Start())
 	t.Cleanup(func() { cmd.Process.Kill(); cmd.Wait() })
 	waitFor(t, "sshd listens", func() bool {
 		conn, err := net.Dial("tcp", lab.address+":22")
@@ -133,9 +132,7 @@ func TestTunnelWithOpenSSH(t *testing.T) {
 
 	url := "http://" + lab.address + ":8001"
 	knn := lab.serve("--model", "knn", "--listen", "127.0.0.1:5001", "--tunnel", "127.0.0.1", "--public-url", url)
-	if err := os.WriteFile(keys, []byte(knn.prints(`authorized_keys.*\n(.*\n)`)), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, keys, knn.prints(`authorized_keys.*\n(.*\n)`))
 	knn.restart()
 	knn.URL = knn.prints(tunnelIsOpen)
 	answer(t, "ok 2/2", knn, newMachine(t).serve("--model", "svm", "--join", knn.invite))

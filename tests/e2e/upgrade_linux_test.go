@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"caucus"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/api"
 	testprogram "caucus/tests/program"
@@ -119,9 +120,7 @@ func (n *node) countEvents(text string) (count int) {
 		}
 		return nil
 	})
-	if err != nil {
-		n.t.Fatal(err)
-	}
+	must.NoError(n.t, err)
 	return count
 }
 
@@ -282,17 +281,13 @@ func (n *node) checkIsCutOff(since time.Time, teammates ...*node) {
 		t.Errorf("it has %d labelled rows", rows)
 	}
 	team, err := n.Members(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	if slices.ContainsFunc(slices.Concat(team.Members, team.Absent), func(m api.Member) bool { return m.Model == "svm" }) {
 		t.Error("it knows of bo's new model")
 	}
 	for _, teammate := range teammates {
 		report, err := teammate.Privacy(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		isLeak := func(s api.Sent) bool { return s.Node == team.Self && s.Last.After(since) }
 		if i := slices.IndexFunc(report.Sent, isLeak); i >= 0 {
 			t.Errorf("%s has sent it %+v", teammate.machine.name, report.Sent[i])
@@ -306,9 +301,7 @@ func testGuestsAndTheTableCrossVersions(t *testing.T) {
 		text += fmt.Sprintf("%d,%d,%s\n", i%50+i/100*40, i*37%101, []string{"bean", "cone"}[i/100])
 	}
 	table := filepath.Join(t.TempDir(), "seeds.csv")
-	if err := os.WriteFile(table, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, table, text)
 	for _, c := range []struct{ teacher, student string }{{program, previousProgram}, {previousProgram, program}} {
 		teacher := newMachine(t).run(c.teacher, table, "--label", "kind", "--hand-out")
 		saved := filepath.Join(t.TempDir(), "table.csv")

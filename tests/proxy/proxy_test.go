@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/tests/proxy"
 )
 
@@ -59,9 +60,7 @@ func TestReplyIsWholeIfItBeginsBeforeTheRequestIsDone(t *testing.T) {
 
 	reply, err := http.Post(tunnel.URL, "application/json", strings.NewReader(body))
 	close(replyBegan)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer reply.Body.Close()
 	if got, err := io.ReadAll(reply.Body); err != nil || string(got) != body+" and the rest" {
 		t.Errorf("the reply is %q, %v", got, err)

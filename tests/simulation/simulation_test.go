@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/tests/simulation"
 )
 
@@ -19,13 +20,9 @@ import (
 func connect(t *simulation.T, from, to *simulation.Host) (near, far net.Conn, server *simulation.Process) {
 	server = to.Start()
 	l, err := server.Listen(":0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	near, err = from.Start().Dial(t.Context(), &net.Dialer{}, fmt.Sprint(to.Address(), ":", l.Addr().(*net.TCPAddr).Port))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	far, _ = l.Accept()
 	return near, far, server
 }
@@ -76,9 +73,7 @@ func TestHostBehindNATIsReachableOnlyByTunnel(t *testing.T) {
 			t.Errorf("without the tunnel: %v", err)
 		}
 		reply, err := guest.Get(tunnel.URL)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		defer reply.Body.Close()
 		if reply.StatusCode != http.StatusNotFound || tunnel.Requests() != 1 {
 			t.Errorf("%s, after %d requests", reply.Status, tunnel.Requests())

@@ -1,7 +1,6 @@
 package agent
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -12,6 +11,7 @@ import (
 	"caucus/cluster/machine"
 	"caucus/cmd/caucus/cli/flags"
 	"caucus/cmd/caucus/settings"
+	"caucus/internal/must"
 	"caucus/ml/centroids"
 	"caucus/node"
 	"caucus/node/api"
@@ -24,9 +24,7 @@ func load(t *testing.T, args ...string) (settings.Settings, node.Config, error) 
 	var given flags.Set
 	fs := pflag.NewFlagSet("serve", pflag.ContinueOnError)
 	given.Declare(fs, settings.All()...)
-	if err := fs.Parse(args); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, fs.Parse(args))
 	change, err := given.Change()
 	m := settings.Apply(settings.Stored{}, change).Settings
 	if err != nil {
@@ -38,9 +36,7 @@ func load(t *testing.T, args ...string) (settings.Settings, node.Config, error) 
 
 func putFile(t *testing.T, path, text string) string {
 	t.Helper()
-	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, path, text)
 	return path
 }
 
@@ -51,9 +47,7 @@ func TestConfigPrecedence(t *testing.T) {
 	t.Setenv("CAUCUS_DATA", "") // Compose sets it so if it is not given
 	file := putFile(t, filepath.Join(t.TempDir(), "a.yaml"), "name: file\nlisten: file:1\ndata: file.csv\ndrop: [Ticket, Cabin]\nlabel-names: no, yes\n")
 	m, c, err := load(t, "--config", file, "--name", "flag")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	if c.Name != "flag" || c.Listen != "from-environment:1" || m.Data != "file.csv" || m.Model != "auto" {
 		t.Errorf("name %q, listen %q, data %q, model %q", c.Name, c.Listen, m.Data, m.Model)
 	}
@@ -107,9 +101,7 @@ func TestTokenFile(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	file := filepath.Join(t.TempDir(), "token")
 	_, a, err := load(t, "--token-file", file, "--join", "http://knn:5001")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	_, b, err := load(t, "--token-file", file)
 	if err != nil || a.Token == nil || *a.Token != *b.Token || len(a.Join) != 1 {
 		t.Errorf("two nodes with one token file: %v, %v, %v", a, b, err)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"caucus/cmd/caucus/agent/loader"
+	"caucus/internal/must"
 )
 
 func TestAHugeModelFileIsRefusedUnread(t *testing.T) {
@@ -17,12 +18,8 @@ func TestAHugeModelFileIsRefusedUnread(t *testing.T) {
 		"\x80":       "This is a pickle",
 	} {
 		path := filepath.Join(t.TempDir(), "huge")
-		if err := os.WriteFile(path, []byte(start), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.Truncate(path, 1001<<20); err != nil { // most file systems need no room for it
-			t.Fatal(err)
-		}
+		must.WriteFile(t, path, start)
+		must.NoError(t, os.Truncate(path, 1001<<20)) // most file systems need no room for it
 		if _, err := loader.LoadModel(path); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %q", start, err, want)
 		}

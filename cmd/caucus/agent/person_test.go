@@ -14,6 +14,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
 	"caucus/cmd/caucus/agent"
+	"caucus/internal/must"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 	"caucus/tests/simulation/laptop"
@@ -76,9 +77,7 @@ func (p *person) serve(args ...string) *person {
 
 func (p *person) check(err error) {
 	p.Helper()
-	if err != nil {
-		p.Fatal(err)
-	}
+	must.NoError(p.T, err)
 }
 
 func (p *person) has(text string, patterns ...string) {

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 	"caucus/tests/simulation/laptop"
@@ -15,13 +16,9 @@ import (
 func TestBatchIsCompressedAndStopsWaitingForOfflinePeer(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, bo := laptop.New(t, "ana"), laptop.New(t, "bo")
-		if err := ana.Serve("--model", "tree"); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, ana.Serve("--model", "tree"))
 		team, _ := ana.API().Members(t.Context())
-		if err := bo.Serve("--model", "tree", "--join", team.JoinLink); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, bo.Serve("--model", "tree", "--join", team.JoinLink))
 		time.Sleep(10 * time.Second)
 		const rows = 1000
 		file := api.Table{Options: api.Options{Patient: true}}

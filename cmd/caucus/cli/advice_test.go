@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/node/api"
 )
 
@@ -36,13 +37,11 @@ func (o typist) command(line string) *exec.Cmd {
 // serve starts a node, and returns its address.
 func (o typist) serve(line string) (url string, stop func()) {
 	o.t.Helper()
-	log := must(os.CreateTemp(o.dir, "log"))
+	log := must.Value(os.CreateTemp(o.dir, "log"))
 	defer log.Close()
 	cmd := o.command(line)
 	cmd.Stdout, cmd.Stderr = log, log
-	if err := cmd.Start(); err != nil {
-		o.t.Fatal(err)
-	}
+	must.NoError(o.t, cmd.Start())
 	stop = func() { cmd.Process.Kill(); cmd.Wait() }
 	o.t.Cleanup(stop)
 	var text []byte
@@ -80,9 +79,7 @@ func (o typist) sheet(url string) (text string, commands []string) {
 func strangerGets(t *testing.T, url string) string {
 	t.Helper()
 	reply, err := http.Get(url + "/card")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer reply.Body.Close()
 	body, _ := io.ReadAll(reply.Body)
 	return string(body)

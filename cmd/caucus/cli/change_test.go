@@ -24,6 +24,7 @@ import (
 	"github.com/parquet-go/parquet-go"
 
 	"caucus/cluster/tunnel/tunneltest"
+	"caucus/internal/must"
 	"caucus/node/api"
 )
 
@@ -76,9 +77,7 @@ func (l *laptop) kill() {
 
 func (l *laptop) check(err error) {
 	l.Helper()
-	if err != nil {
-		l.Fatal(err)
-	}
+	must.NoError(l, err)
 }
 
 func (l *laptop) until(what string, isSo func() bool) {

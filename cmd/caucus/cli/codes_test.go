@@ -9,6 +9,8 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 	"github.com/xuri/excelize/v2"
+
+	"caucus/internal/must"
 )
 
 func TestTypedOutputKeepsDifferentCellsApart(t *testing.T) {
@@ -36,17 +38,17 @@ func TestTypedOutputKeepsDifferentCellsApart(t *testing.T) {
 			putFile(t, "new.csv", "code,x\n"+strings.Join(c.cells, ",a\n")+",a\n")
 
 			caucus(0, "consensus new.csv --save out.parquet")
-			file := must(os.Open("out.parquet"))
+			file := must.Value(os.Open("out.parquet"))
 			defer file.Close()
-			kind := must(parquet.OpenFile(file, must(file.Stat()).Size())).Schema().Fields()[0].Type().Kind()
+			kind := must.Value(parquet.OpenFile(file, must.Value(file.Stat()).Size())).Schema().Fields()[0].Type().Kind()
 			if (kind == parquet.ByteArray) != c.isText {
 				t.Errorf("the Parquet type is %v", kind)
 			}
 
 			caucus(0, "consensus new.csv --save out.xlsx")
-			book := must(excelize.OpenFile("out.xlsx"))
+			book := must.Value(excelize.OpenFile("out.xlsx"))
 			defer book.Close()
-			if cellType := must(book.GetCellType("Sheet1", "A2")); (cellType != excelize.CellTypeUnset) != c.isText {
+			if cellType := must.Value(book.GetCellType("Sheet1", "A2")); (cellType != excelize.CellTypeUnset) != c.isText {
 				t.Errorf("the Excel type is %v", cellType)
 			}
 		})

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"bytes"
-	"errors"
 	"image"
 	"image/png"
 	"log/slog"
@@ -16,6 +15,7 @@ import (
 	"unicode"
 
 	"caucus/cluster/identity"
+	"caucus/internal/must"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
@@ -25,23 +25,14 @@ import (
 // codes clear the screen in two ways, and begin a title for the window. Then they try to add a line.
 const codes = "\x1b[2J\u009b2J\x1b]title\a\nforged"
 
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
-}
-
 func startNode(t *testing.T, name string, table *dataset.Dataset, join ...identity.Link) *node.Node {
-	model := must(train.New(t.Context(), table, train.Options{Kind: "tree"}))
-	n := must(node.Start(t.Context(), node.Config{
+	model := must.Value(train.New(t.Context(), table, train.Options{Kind: "tree"}))
+	n := must.Value(node.Start(t.Context(), node.Config{
 		Name: name, Model: model, Table: table, Groups: centroids.FromDataset(table, 0, model.Card()), Join: join,
 		Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler), Version: version(),
 	}))
 	t.Cleanup(func() { n.Close() })
-	if err := <-n.Joined(); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, <-n.Joined())
 	return n
 }
 
@@ -61,11 +52,11 @@ func TestNoEscapeCodeOfATeammateIsPrinted(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	t.Chdir(t.TempDir())
 	read := func(header, rows string) *dataset.Dataset {
-		return must(dataset.Read(strings.NewReader(header+strings.Repeat(rows, 10)), dataset.Options{Label: "kind"}))
+		return must.Value(dataset.Read(strings.NewReader(header+strings.Repeat(rows, 10)), dataset.Options{Label: "kind"}))
 	}
 	ana := startNode(t, "ana", read("size,colour,kind\n", "1,red,small\n2,blue,small\n5,red,middle\n6,blue,middle\n"))
 	odd := strings.ReplaceAll("1,red,3,small\n5,blue,4,middle\n90,\"pink*\",5,\"large*\"\n95,\"pink*\",6,\"large*\"\n", "*", codes)
-	startNode(t, "bo", read("size,colour,\"age"+codes+"\",kind\n", odd), must(identity.ParseLink(ana.JoinLink())))
+	startNode(t, "bo", read("size,colour,\"age"+codes+"\",kind\n", odd), must.Value(identity.ParseLink(ana.JoinLink())))
 	putFile(t, "new.csv", "size,colour\n92,\n")
 	printsNoCodes(t, "consensus size=92 --why", "consensus size=92 --json", "compare", "compare --json",
 		"label size=1 --answer none", "consensus new.csv --probabilities")
@@ -76,11 +67,11 @@ func TestACellCannotForgeTextInAReport(t *testing.T) {
 	t.Chdir(t.TempDir())
 	text := "size,colour*,kind*\n" + strings.Repeat("1,red*,small*\n2,red*,small*\n9,blue*,large*\n", 20) + "5,pink*,rare*\n"
 	putFile(t, "odd.csv", regexp.MustCompile(`(\w+)\*`).ReplaceAllString(text, `"${1}`+codes+`"`))
-	startNode(t, "ana", must(dataset.Open("odd.csv", dataset.Options{})))
+	startNode(t, "ana", must.Value(dataset.Open("odd.csv", dataset.Options{})))
 	printsNoCodes(t, "privacy", "privacy odd.csv --model tree", "predict size=1", "evaluate odd.csv --save report.html")
-	must(exec.Command("caucus", "privacy", "--save", "sheet.html").Output())
+	must.Value(exec.Command("caucus", "privacy", "--save", "sheet.html").Output())
 	for _, name := range []string{"report.html", "sheet.html"} {
-		if page := must(os.ReadFile(name)); bytes.ContainsAny(page, "\x1b\u009b\a") || !bytes.Contains(page, []byte("forged")) {
+		if page := must.Value(os.ReadFile(name)); bytes.ContainsAny(page, "\x1b\u009b\a") || !bytes.Contains(page, []byte("forged")) {
 			t.Errorf("%s has %q", name, page)
 		}
 	}
@@ -93,11 +84,9 @@ func startPhotoNode(t *testing.T, more ...string) {
 	for i, path := range append([]string{"photos/day/1.png", "photos/day/2.png", "photos/night/1.png", "photos/night/2.png"}, more...) {
 		shade, file := image.NewGray(image.Rect(0, 0, 32, 32)), new(bytes.Buffer)
 		shade.Pix = bytes.Repeat([]byte{byte(250 - 50*i)}, len(shade.Pix))
-		if err := errors.Join(png.Encode(file, shade), os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, file.Bytes(), 0o600)); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, png.Encode(file, shade), os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, file.Bytes(), 0o600))
 	}
-	startNode(t, "ana", must(dataset.Open("photos", dataset.Options{})))
+	startNode(t, "ana", must.Value(dataset.Open("photos", dataset.Options{})))
 }
 
 func TestEscapeCodesInImageFileNameAreNotPrinted(t *testing.T) {

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+
+	"caucus/internal/must"
 )
 
 // tests/commands_test.go runs the manual's code blocks. This test also covers inline code, and commands that need another
@@ -23,11 +25,11 @@ func TestTheManualNamesOnlyCommandsAndFlagsThatExist(t *testing.T) {
 	root, project := newRoot(), os.DirFS("../../..")
 	root.InitDefaultCompletionCmd()
 	hasFlag := func(cmd *cobra.Command, name string) bool { return name == "help" || cmd.Flag(name) != nil }
-	must(0, fs.WalkDir(project, ".", func(path string, _ fs.DirEntry, err error) error {
+	must.Value(0, fs.WalkDir(project, ".", func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || !isPage.MatchString(path) {
 			return err
 		}
-		page := string(must(fs.ReadFile(project, path)))
+		page := string(must.Value(fs.ReadFile(project, path)))
 		for _, found := range command.FindAllStringSubmatch(page, -1) {
 			cmd, _, err := root.Find([]string{found[1]})
 			if err != nil || cmd == root {

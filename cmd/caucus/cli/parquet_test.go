@@ -10,6 +10,7 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 
+	"caucus/internal/must"
 	"caucus/node/api"
 )
 
@@ -23,9 +24,7 @@ func putParts(t *testing.T, first, rowsEach int) {
 		for i := range rows {
 			rows[i].X = float32(first+k*rowsEach+i) + 0.5
 		}
-		if err := parquet.WriteFile(fmt.Sprintf("parts/part.%d.parquet", number), rows); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, parquet.WriteFile(fmt.Sprintf("parts/part.%d.parquet", number), rows))
 	}
 }
 
@@ -66,13 +65,13 @@ func TestParquetOutputResumes(t *testing.T) {
 		X          float32 `parquet:"x"`
 		Prediction string  `parquet:"prediction"`
 	}
-	rows := must(parquet.ReadFile[scored]("out.parquet"))
+	rows := must.Value(parquet.ReadFile[scored]("out.parquet"))
 	for i, row := range rows {
 		if row != (scored{float32(i) + 0.5, "yes"}) {
 			t.Fatalf("row %d is %v", i, row)
 		}
 	}
-	if files := must(filepath.Glob("out*")); len(rows) != 10600 || requests.Load() != resumedRequests || len(files) != 1 {
+	if files := must.Value(filepath.Glob("out*")); len(rows) != 10600 || requests.Load() != resumedRequests || len(files) != 1 {
 		t.Errorf("%d rows from %d requests, and the files %v", len(rows), requests.Load(), files)
 	}
 }
@@ -106,8 +105,8 @@ func TestASubmissionWithoutIDsResumesOnlyInAKnownOrder(t *testing.T) {
 	caucus(1, command)
 	wantFile(t, "out.csv.old", old)
 	caucus(0, command)
-	rows := strings.Count(string(must(os.ReadFile("out.csv"))), "yes")
-	if files := must(filepath.Glob("out*")); rows != 10600 || requests.Load() != resumedRequests || len(files) != 2 {
+	rows := strings.Count(string(must.Value(os.ReadFile("out.csv"))), "yes")
+	if files := must.Value(filepath.Glob("out*")); rows != 10600 || requests.Load() != resumedRequests || len(files) != 2 {
 		t.Errorf("%d rows from %d requests, and the files %v", rows, requests.Load(), files)
 	}
 }

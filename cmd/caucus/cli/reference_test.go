@@ -17,6 +17,7 @@ import (
 	"caucus/cmd/caucus/cli/flags"
 	"caucus/cmd/caucus/settings"
 	"caucus/cmd/caucus/terminal"
+	"caucus/internal/must"
 )
 
 var update = flag.Bool("update", false, "rewrite the generated pages in docs/reference")
@@ -27,8 +28,8 @@ func TestReferenceIsCurrent(t *testing.T) {
 	for name, want := range map[string]string{"cli.md": cliReference(), "settings.md": settingsReference()} {
 		path := filepath.Join("..", "..", "..", "docs", "reference", name)
 		if *update {
-			must(0, os.MkdirAll(filepath.Dir(path), 0o755))
-			must(0, os.WriteFile(path, []byte(want), 0o644))
+			must.Value(0, os.MkdirAll(filepath.Dir(path), 0o755))
+			must.Value(0, os.WriteFile(path, []byte(want), 0o644))
 		}
 		got, _ := os.ReadFile(path) // a missing page is out of date, too
 		if strings.ReplaceAll(string(got), "\r\n", "\n") != want {

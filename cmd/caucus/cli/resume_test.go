@@ -10,6 +10,7 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
+	"caucus/internal/must"
 	"caucus/node/api"
 )
 
@@ -75,9 +76,9 @@ func TestResumeKeepsAFinishedSubmission(t *testing.T) {
 	caucus(0, "consensus new.csv --like sample.csv --resume --save out.csv")
 	wantFile(t, "out.csv", edited)
 	caucus(0, "consensus new.csv --like sample.csv --resume --save out.xlsx")
-	book := must(excelize.OpenFile("out.xlsx"))
+	book := must.Value(excelize.OpenFile("out.xlsx"))
 	defer book.Close()
-	if got := must(book.GetCellValue("Sheet1", "B3")); got != "no" {
+	if got := must.Value(book.GetCellValue("Sheet1", "B3")); got != "no" {
 		t.Errorf("the edited cell is %q", got)
 	}
 }
@@ -118,7 +119,7 @@ func TestResumeWithoutARecordRefusesRowsThatWouldChange(t *testing.T) {
 				wantFile(t, "out.csv", c.old)
 			} else {
 				caucus(0, command)
-				if got := string(must(os.ReadFile("out.csv"))); !strings.HasPrefix(got, c.old) || strings.Count(got, "\n") != 7 {
+				if got := string(must.Value(os.ReadFile("out.csv"))); !strings.HasPrefix(got, c.old) || strings.Count(got, "\n") != 7 {
 					t.Errorf("the output is %q", got)
 				}
 			}
@@ -197,7 +198,7 @@ func TestResumeRefusesOtherFlagsAndModels(t *testing.T) {
 				putFile(t, "sample.csv", "id,sold\n"+strings.Repeat("7,no\n", 6000))
 				const command = "consensus new.csv --like sample.csv --save out.csv"
 				caucus(1, command+flags)
-				corrected := strings.Replace(string(must(os.ReadFile("out.csv"))), "7,yes", "7,no", 1500)
+				corrected := strings.Replace(string(must.Value(os.ReadFile("out.csv"))), "7,yes", "7,no", 1500)
 				putFile(t, "out.csv", corrected)
 
 				isResumed.Store(true)
@@ -210,7 +211,7 @@ func TestResumeRefusesOtherFlagsAndModels(t *testing.T) {
 				}
 				caucus(0, command+" --resume"+c.flags)
 				wantFile(t, "out.csv", "id,sold\n"+strings.Repeat("7,no\n", 1500)+strings.Repeat("7,yes\n", 4500))
-				if files := must(filepath.Glob("out*")); len(files) != 1 {
+				if files := must.Value(filepath.Glob("out*")); len(files) != 1 {
 					t.Errorf("it leaves %v", files)
 				}
 			})

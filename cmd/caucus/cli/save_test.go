@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml/train"
 	"caucus/node/addon/pack"
 )
@@ -73,12 +74,12 @@ func (w workspace) run(t *testing.T, script string) []byte {
 	if failed, ok := errors.AsType[*exec.ExitError](err); ok {
 		t.Fatalf("%s: %s", script, failed.Stderr)
 	}
-	return must(out, err)
+	return must.Value(out, err)
 }
 
 func (w workspace) serve(t *testing.T, name, args string) {
 	node := w.command("exec caucus serve --model tree --listen 127.0.0.1:0 --name " + name + " " + args + " >" + name + ".log 2>&1")
-	must(0, node.Start())
+	must.Value(0, node.Start())
 	t.Cleanup(func() {
 		node.Process.Kill()
 		node.Wait()
@@ -116,15 +117,15 @@ func (w workspace) fails(t *testing.T, way wayToSave, setup, limit, message stri
 	t.Helper()
 	name := "out" + way.extension
 	w.run(t, "rm -f out.*; OUT="+name+"; "+setup)
-	before := must(os.ReadFile(w.path(name)))
+	before := must.Value(os.ReadFile(w.path(name)))
 	reported, err := w.command("OUT=" + name + "; " + limit + "caucus " + way.command).CombinedOutput()
 	if err == nil || !regexp.MustCompile(message).Match(reported) {
 		t.Errorf("after %s: want an error with %q, got %v: %s", setup, message, err, reported)
 	}
-	if !bytes.Equal(before, must(os.ReadFile(w.path(name)))) {
+	if !bytes.Equal(before, must.Value(os.ReadFile(w.path(name)))) {
 		t.Errorf("after %s: the file has changed", setup)
 	}
-	if left := must(filepath.Glob(w.path("*.tmp"))); left != nil {
+	if left := must.Value(filepath.Glob(w.path("*.tmp"))); left != nil {
 		t.Errorf("after %s: left behind %v", setup, left)
 	}
 }
@@ -161,8 +162,8 @@ func TestSavingNeverLosesAFile(t *testing.T) {
 		})
 	}
 	t.Run("stdout", func(t *testing.T) {
-		must(train.Load(bytes.NewReader(w.run(t, "caucus train in.csv --model tree --save /dev/stdout"))))
-		must(pack.Read(w.run(t, "caucus pack /dev/stdout --node ana >redirected && cat redirected")))
+		must.Value(train.Load(bytes.NewReader(w.run(t, "caucus train in.csv --model tree --save /dev/stdout"))))
+		must.Value(pack.Read(w.run(t, "caucus pack /dev/stdout --node ana >redirected && cat redirected")))
 		if got := w.run(t, "caucus consensus in.csv --node ana --save /dev/stdout"); bytes.Count(got, []byte("\n")) != 121 {
 			t.Errorf("want a header and 120 predictions, got %s", got)
 		}

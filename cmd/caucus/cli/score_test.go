@@ -17,6 +17,7 @@ import (
 	"github.com/xuri/excelize/v2"
 
 	"caucus/cluster/state"
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 	"caucus/node/api"
 	"caucus/node/scoring/report"
@@ -61,9 +62,7 @@ func playNodeWith(t *testing.T, card api.Card, answer func(api.Table) any) func(
 
 func putFile(t *testing.T, name, text string) {
 	t.Helper()
-	if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, name, text)
 }
 
 func wantFile(t *testing.T, name, want string) {
@@ -205,7 +204,7 @@ func TestWorkbook(t *testing.T) {
 	caucus := playNode(t, sayYes)
 	putFile(t, "new.csv", "zip,id,note,code,price,age\n12345,1234567890123456789,=1+1,12E3,2.50,3\n00700,2,b,1,14.5,\n")
 	caucus(0, "consensus new.csv --save out.xlsx")
-	book := must(excelize.OpenFile("out.xlsx"))
+	book := must.Value(excelize.OpenFile("out.xlsx"))
 	defer book.Close()
 	var got []string
 	for cell := range strings.FieldsSeq("A1 A2 A3 B2 C2 D2 E2 F2 F3 H2 I2 J2") {
@@ -243,7 +242,7 @@ func TestCellsOfAWorkbook(t *testing.T) {
 	if out := caucus(0, "consensus new.csv --save "+save); !strings.Contains(out, "line 2 has a control character") {
 		t.Error(out)
 	}
-	book := must(excelize.OpenFile(save))
+	book := must.Value(excelize.OpenFile(save))
 	defer book.Close()
 	for i, c := range cases {
 		place := string(rune('B'+i)) + "2"
@@ -318,13 +317,9 @@ func TestPartitionedParquetFolderIsOneTable(t *testing.T) {
 		X   int
 		Ill string
 	}
-	if err := os.Mkdir("parts", 0o700); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, os.Mkdir("parts", 0o700))
 	for i, ill := range []string{"no", "yes"} {
-		if err := parquet.WriteFile(fmt.Sprintf("parts/part-%d.parquet", i), []row{{i, ill}}); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, parquet.WriteFile(fmt.Sprintf("parts/part-%d.parquet", i), []row{{i, ill}}))
 	}
 	if out := caucus(0, "consensus parts"); !strings.Contains(out, "0,no,0.25,0.75,yes,1,yes\n1,yes,0.25") {
 		t.Error(out)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"caucus/cluster/identity"
+	"caucus/internal/must"
 )
 
 func TestScriptVariations(t *testing.T) {
@@ -18,9 +19,7 @@ func TestScriptVariations(t *testing.T) {
 // frozenLink returns a join link whose port takes connections, but never answers.
 func frozenLink(t *testing.T) string {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	t.Cleanup(func() { l.Close() })
 	return identity.Link{URL: "http://" + l.Addr().String(), Token: new(identity.NewToken())}.String()
 }

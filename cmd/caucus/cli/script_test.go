@@ -21,6 +21,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"caucus/cmd/caucus/terminal"
+	"caucus/internal/must"
 )
 
 func TestMain(m *testing.M) {
@@ -33,8 +34,8 @@ func TestScripts(t *testing.T) { runScripts(t, "testdata", map[string]string{}) 
 
 func TestQuickScriptsHaveASuccessAndAnErrorOfEachCommand(t *testing.T) {
 	var scripts []byte
-	for _, file := range must(filepath.Glob("testdata/*.txtar")) {
-		scripts = append(scripts, must(os.ReadFile(file))...)
+	for _, file := range must.Value(filepath.Glob("testdata/*.txtar")) {
+		scripts = append(scripts, must.Value(os.ReadFile(file))...)
 	}
 	for _, cmd := range newRoot().Commands() {
 		if cmd.Hidden { // only the Python package calls it
@@ -95,7 +96,7 @@ func background() {
 			os.Stderr = os.Stdout
 			continue
 		}
-		file := must(os.Create(path))
+		file := must.Value(os.Create(path))
 		if stream == "2" {
 			os.Stderr = file
 		} else {

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/node/addon/hiddentest/split"
 )
 
@@ -20,9 +21,7 @@ func TestSavedTableHasBOMOnlyForExcel(t *testing.T) {
 	} {
 		path := filepath.Join(t.TempDir(), "table.csv")
 		for _, plain := range []bool{!c.plain, c.plain} { // saving identical rows twice is allowed
-			if err := saveTable(&split.HandOut{CSV: []byte(c.csv)}, path, plain); err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, saveTable(&split.HandOut{CSV: []byte(c.csv)}, path, plain))
 		}
 		if got, _ := os.ReadFile(path); string(got) != c.want {
 			t.Errorf("%+v: got %q", c, got)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"caucus/cluster/state"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/addon/labels"
 	"caucus/node/scoring"
@@ -23,15 +24,15 @@ func TestRenamedRowThatIsLabelledAgainCountsOnce(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			folder := open(t, state.Replace, t.TempDir())
 			start := func(c labels.Config) *labels.Store {
-				check(t, Labels(folder, Start{FormerNames: c.FormerNames}))
+				must.NoError(t, Labels(folder, Start{FormerNames: c.FormerNames}))
 				store, err := labels.Open(folder, c, slog.New(slog.DiscardHandler))
-				check(t, err)
+				must.NoError(t, err)
 				return store
 			}
 			label := func(store *labels.Store, a, b, label string) {
 				row := labels.Row{Features: map[string]ml.Value{a: ml.Number(1), b: ml.Number(2)}, Label: label}
 				_, err := store.Add([]labels.Packed{row.Pack()})
-				check(t, err)
+				must.NoError(t, err)
 			}
 			label(start(labels.Config{Drop: second.Drop}), "5.1", "3.5", "old")
 			label(start(second), "column1", "column2", "new")

@@ -15,6 +15,7 @@ import (
 
 	"caucus/cluster/state"
 	"caucus/cmd/caucus/settings"
+	"caucus/internal/must"
 	"caucus/node/addon/hiddentest/split"
 )
 
@@ -24,13 +25,6 @@ const stored = "../../../tests/testdata"
 // files maps the paths in a state directory to their content.
 type files map[string]string
 
-func check(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // lastStart is the modification time of all files in a copy.
 var lastStart = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 
@@ -38,21 +32,21 @@ var lastStart = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 // content stands for the copy.
 func copyOf(t *testing.T, fixture string, edits files) (path string) {
 	path = filepath.Join(t.TempDir(), filepath.Base(fixture))
-	check(t, os.CopyFS(path, os.DirFS(filepath.Join(stored, fixture))))
+	must.NoError(t, os.CopyFS(path, os.DirFS(filepath.Join(stored, fixture))))
 	for file, text := range edits {
 		file = filepath.Join(path, file)
-		check(t, os.MkdirAll(filepath.Dir(file), 0o700))
-		check(t, os.WriteFile(file, []byte(strings.ReplaceAll(text, "DIR", filepath.ToSlash(path))), 0o600))
+		must.NoError(t, os.MkdirAll(filepath.Dir(file), 0o700))
+		must.WriteFile(t, file, strings.ReplaceAll(text, "DIR", filepath.ToSlash(path)))
 	}
 	for file := range contentOf(t, path) {
-		check(t, os.Chtimes(filepath.Join(path, file), lastStart, lastStart))
+		must.NoError(t, os.Chtimes(filepath.Join(path, file), lastStart, lastStart))
 	}
 	return path
 }
 
 func contentOf(t *testing.T, path string) files {
 	all := files{}
-	check(t, fs.WalkDir(os.DirFS(path), ".", func(file string, entry fs.DirEntry, err error) error {
+	must.NoError(t, fs.WalkDir(os.DirFS(path), ".", func(file string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() || file == "lock" {
 			return err
 		}
@@ -68,7 +62,7 @@ func unsynced(path string, data []byte) error { return os.WriteFile(path, data, 
 func open(t *testing.T, disk state.Disk, path string) *state.Folder {
 	t.Helper()
 	folder, err := disk.OpenFree(filepath.Dir(path), filepath.Base(path))
-	check(t, err)
+	must.NoError(t, err)
 	t.Cleanup(func() { folder.Close() })
 	return folder
 }
@@ -76,7 +70,7 @@ func open(t *testing.T, disk state.Disk, path string) *state.Folder {
 func migrated(t *testing.T, path string) *state.Folder {
 	t.Helper()
 	folder := open(t, unsynced, path)
-	check(t, Folder(folder))
+	must.NoError(t, Folder(folder))
 	return folder
 }
 
@@ -89,7 +83,7 @@ type storedNode struct {
 // storedNodes returns the state directories of all releases that have a key, and those of stepCases.
 func storedNodes(t *testing.T) (nodes []storedNode) {
 	secrets, err := fs.Glob(os.DirFS(stored), "*/state/nodes/*/secret.json")
-	check(t, err)
+	must.NoError(t, err)
 	if len(secrets) < 11 {
 		t.Fatalf("found only %v", secrets)
 	}
@@ -105,7 +99,7 @@ func storedNodes(t *testing.T) (nodes []storedNode) {
 // summary is what a node or its neighbours read from its settings and its hidden test.
 func summary(t *testing.T, folder state.Files) string {
 	contest, err := split.Peek(folder)
-	check(t, err)
+	must.NoError(t, err)
 	l := settings.ReadLast(folder)
 	text := fmt.Sprintln(l.Effective.Flags(), l.Privacy.Flags(), l.Task, l.Script, l.As, l.WasServed(), l.Notes)
 	return strings.ReplaceAll(text, folder.Path(""), "DIR") + string(contest.Encode())
@@ -126,7 +120,7 @@ func TestInterruptedMigrationLosesNothing(t *testing.T) {
 					return unsynced(path, data)
 				}, path)
 				err := Folder(folder)
-				check(t, folder.Close())
+				must.NoError(t, folder.Close())
 				if err == nil {
 					return
 				}
@@ -196,10 +190,10 @@ func TestEachStepHasAFixture(t *testing.T) {
 func TestFolderWithoutItsKeyIsMigrated(t *testing.T) {
 	path := copyOf(t, "0.6.0/state/nodes/teacher", nil)
 	want, err := split.Peek(Peek(path))
-	check(t, err)
-	check(t, os.Remove(filepath.Join(path, "secret.json")))
+	must.NoError(t, err)
+	must.NoError(t, os.Remove(filepath.Join(path, "secret.json")))
 	got, err := split.Peek(migrated(t, path))
-	check(t, err)
+	must.NoError(t, err)
 	if got.IsEmpty() || !reflect.DeepEqual(got.Tables, want.Tables) {
 		t.Error("the hidden rows are lost")
 	}
@@ -223,8 +217,8 @@ func TestDamagedHiddenTestIsNotTakenForNone(t *testing.T) {
 func TestMigrationKeepsOrderOfLastStarts(t *testing.T) {
 	older := copyOf(t, "0.2.0/state/nodes/ana", nil)
 	newer := filepath.Join(filepath.Dir(older), "newer")
-	check(t, os.CopyFS(newer, os.DirFS(filepath.Join(stored, "0.5.0/state/nodes/ana"))))
-	check(t, os.Chtimes(filepath.Join(newer, settingsFile), lastStart, lastStart.Add(time.Hour)))
+	must.NoError(t, os.CopyFS(newer, os.DirFS(filepath.Join(stored, "0.5.0/state/nodes/ana"))))
+	must.NoError(t, os.Chtimes(filepath.Join(newer, settingsFile), lastStart, lastStart.Add(time.Hour)))
 	migrated(t, older)
 	if nodes := Root(filepath.Dir(older)).Served(); len(nodes) != 2 || nodes[0].Folder != "newer" {
 		t.Errorf("%s counts as started last", nodes[0].Folder)

@@ -14,6 +14,7 @@ import (
 	"caucus/cluster/membership"
 	"caucus/cluster/state"
 	"caucus/cmd/caucus/settings"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/addon/hiddentest/split"
 	"caucus/node/addon/labels"
@@ -47,13 +48,13 @@ func fromFile(file string) func(*testing.T, *state.Folder) any {
 
 func openLabels(t *testing.T, f *state.Folder) *labels.Store {
 	store, err := labels.Open(f, labels.Config{}, discard)
-	check(t, err)
+	must.NoError(t, err)
 	return store
 }
 
 // checkBudget asks whether a new row may leave, after a further start.
 func checkBudget(t *testing.T, f *state.Folder) any {
-	check(t, Folder(f))
+	must.NoError(t, Folder(f))
 	return sample.Budget{Folder: f, Target: "Queen"}.Check(sample.Keys{Cells: []uint64{5}, Features: []uint64{6}})
 }
 
@@ -135,7 +136,7 @@ var stepCases = []struct {
 		name: "the hidden test of 0.6.0 keeps its table and leaderboards", fixture: "0.6.0/state/nodes/teacher",
 		read: func(t *testing.T, f *state.Folder) any {
 			s, err := split.Peek(f)
-			check(t, err)
+			must.NoError(t, err)
 			return []any{s.HandsOut, s.Provisional != "", len(s.Tables), len(s.Tables[0].Drawn), len(s.Tests)}
 		},
 		want: "[true true 1 48 2]",
@@ -157,7 +158,7 @@ var stepCases = []struct {
 		read: func(t *testing.T, f *state.Folder) any {
 			other := labels.Row{Features: map[string]ml.Value{ml.FirstEmbeddingColumn: ml.Number(0.7)}, Label: "mug"}
 			_, err := openLabels(t, f).Add([]labels.Packed{other.Pack()})
-			check(t, err)
+			must.NoError(t, err)
 			return strings.Count(contentOf(t, f.Path(""))["labels.jsonl"], "\n")
 		},
 		want: "3",
@@ -263,14 +264,14 @@ func TestRowsStayLocalIfNodeRanWithHere(t *testing.T) {
 				"c.yaml":      "here: false",
 			})
 			if c.saved == notebook {
-				check(t, os.Remove(filepath.Join(path, settingsFile)))
-				check(t, os.Remove(filepath.Join(path, foundFile)))
+				must.NoError(t, os.Remove(filepath.Join(path, settingsFile)))
+				must.NoError(t, os.Remove(filepath.Join(path, foundFile)))
 			}
 			folder := migrated(t, path)
 			if c.isLocal && len(openLabels(t, folder).Rows()) > 0 {
 				t.Error("a start that fails would leave the rows shared")
 			}
-			check(t, Labels(folder, Start{SuggestsHere: c.suggestsHere}))
+			must.NoError(t, Labels(folder, Start{SuggestsHere: c.suggestsHere}))
 			for _, file := range []string{"labels.jsonl", "labels-before.jsonl"} {
 				text := contentOf(t, path)[file]
 				scopes := []int{strings.Count(text, `"scope":"team"`), strings.Count(text, `"scope":"local"`)}

@@ -8,6 +8,7 @@ import (
 	"os"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/tablefile"
 )
 
@@ -46,10 +47,10 @@ func TestUploadsKeepTheirCells(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			folder := migrated(t, copyOf(t, "0.3.0/state/nodes/ana", files{"files/" + name: c.content}))
 			file, err := os.Open(folder.Path("files/" + name))
-			check(t, err)
+			must.NoError(t, err)
 			defer file.Close()
 			rows, err := tablefile.Open(file, tablefile.Layout{Clean: true})
-			check(t, err)
+			must.NoError(t, err)
 			if got, _, err := rows.Part(9, 999); got != c.want || err != nil {
 				t.Errorf("got %q, %v", got, err)
 			}

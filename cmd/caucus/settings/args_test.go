@@ -1,7 +1,6 @@
 package settings_test
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -10,6 +9,7 @@ import (
 
 	"caucus/cmd/caucus/cli/flags"
 	"caucus/cmd/caucus/settings"
+	"caucus/internal/must"
 )
 
 func TestPositionalArgumentsParseAlongsideJoinLink(t *testing.T) {
@@ -27,9 +27,7 @@ func TestPositionalArgumentsParseAlongsideJoinLink(t *testing.T) {
 		fs, words := pflag.NewFlagSet("caucus", pflag.ContinueOnError), strings.Fields(c.line)
 		var set flags.Set
 		set.Declare(fs, settings.All()...)
-		if err := fs.Parse(words[1:]); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, fs.Parse(words[1:]))
 		err := set.ParseArgs(fs.Args(), words[0] == "join")
 		if given := set.Typed; err != nil || filepath.Base(given.Data) != filepath.Base(c.data) || given.Model != c.model || !given.Has(settings.Join) {
 			t.Errorf("%s: %v, %v", c.line, given, err)
@@ -39,7 +37,5 @@ func TestPositionalArgumentsParseAlongsideJoinLink(t *testing.T) {
 
 func putFile(t *testing.T, path, text string) {
 	t.Helper()
-	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, path, text)
 }

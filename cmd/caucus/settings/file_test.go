@@ -1,12 +1,12 @@
 package settings_test
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"caucus/cmd/caucus/settings"
+	"caucus/internal/must"
 )
 
 func TestReadFileLimitsNesting(t *testing.T) {
@@ -21,9 +21,7 @@ func TestReadFileLimitsNesting(t *testing.T) {
 		"brackets in names": {"[" + strings.Repeat(`"heat [C]", `, 5000) + "a]", false},
 	} {
 		path := filepath.Join(t.TempDir(), "node.yaml")
-		if err := os.WriteFile(path, []byte("drop: "+c.value), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		must.WriteFile(t, path, "drop: "+c.value)
 		_, err := settings.ReadFile(path)
 		if (err != nil) != c.isRefused || err != nil && !strings.Contains(err.Error(), "the limit is 1000") {
 			t.Errorf("%s: got %v", name, err)

@@ -2,7 +2,6 @@ package settings_test
 
 import (
 	"cmp"
-	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,6 +13,7 @@ import (
 	"caucus/cluster/state"
 	"caucus/cmd/caucus/cli/flags"
 	"caucus/cmd/caucus/settings"
+	"caucus/internal/must"
 )
 
 // command returns the change of "caucus serve" in a script.
@@ -22,13 +22,9 @@ func command(t *testing.T, line string) settings.Change {
 	var given flags.Set
 	fs := pflag.NewFlagSet("serve", pflag.ContinueOnError)
 	given.Declare(fs, settings.All()...)
-	if err := fs.Parse(strings.Fields(line)); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, fs.Parse(strings.Fields(line)))
 	change, err := given.Change()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	change.FrontEnd = settings.Shell
 	return change.Absolute()
 }
@@ -37,9 +33,7 @@ func openFolder(t *testing.T, root string) *state.Folder {
 	t.Helper()
 	unsynced := state.Disk(func(path string, data []byte) error { return os.WriteFile(path, data, 0o600) })
 	folder, err := unsynced.OpenFolder(root, "node")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return folder
 }
 
@@ -50,9 +44,7 @@ func start(t *testing.T, root, line string) (all string, notes []string) {
 	defer folder.Close()
 	last := settings.ReadLast(folder)
 	result := settings.Apply(last.Stored, command(t, line))
-	if err := (settings.Record{Stored: result.Stored}).Write(folder); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, (settings.Record{Stored: result.Stored}).Write(folder))
 	s := result.Settings
 	for _, k := range slices.Sorted(slices.Values(s.Keys())) {
 		if k != settings.Config && !k.Is(settings.OneStart) && s.Source(k) != settings.Implied {
@@ -263,9 +255,7 @@ func TestDefaultModelKind(t *testing.T) {
 	} {
 		root := t.TempDir()
 		file := filepath.Join(root, "node", "serve.yaml")
-		if err := errors.Join(os.Mkdir(filepath.Dir(file), 0o700), os.WriteFile(file, []byte(c.stored), 0o600)); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, os.Mkdir(filepath.Dir(file), 0o700), os.WriteFile(file, []byte(c.stored), 0o600))
 		for command := range strings.SplitSeq(c.days, ";") {
 			start(t, root, command)
 		}
@@ -279,13 +269,9 @@ func TestUndoFlagsRestoreHandedOutTable(t *testing.T) {
 	credit := settings.Task{Target: "Status", Columns: []string{"Income"}}
 	started := func(line string, task settings.Task) *settings.Last {
 		folder, err := state.OpenFolder(t.TempDir(), "ana")
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		defer folder.Close()
-		if err := (settings.Record{Stored: settings.Stored{Effective: parseSettings(line)}, Task: task}).Write(folder); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, (settings.Record{Stored: settings.Stored{Effective: parseSettings(line)}, Task: task}).Write(folder))
 		return settings.ReadLast(folder)
 	}
 	student := started("name=ana", credit)

@@ -12,6 +12,7 @@ import (
 
 	"caucus/cluster/state"
 	"caucus/cmd/caucus/settings"
+	"caucus/internal/must"
 )
 
 // An owner is a plain model of what a user expects to hold.
@@ -149,9 +150,7 @@ func TestOnlyTheOwnerLiftsARestriction(t *testing.T) {
 				t.Fatalf("seed %d: a notebook has restored lend, after:%s", seed, history)
 			}
 			record.Stored = result.Stored
-			if err := record.Write(folder); err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, record.Write(folder))
 		}
 		folder.Close()
 	}

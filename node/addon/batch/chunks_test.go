@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/ml/tablefile"
@@ -45,15 +46,11 @@ func checkChunks(t *testing.T, card api.Card, total int, want []int, forms ...ta
 		fmt.Fprintf(&lines, "%d,x\n", id)
 	}
 	in, err := tablefile.Open(strings.NewReader(header+lines.String()), tablefile.Layout{Clean: true})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	var sizes []int
 	for chunks := newChunker(in, card, forms); ; {
 		chunk, err := chunks.next()
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		if chunk.rows == 0 {
 			break
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/addon/batch"
 	"caucus/node/api"
@@ -17,18 +18,14 @@ func TestImageListCannotEscapeItsFolder(t *testing.T) {
 	t.Chdir(home)
 	err := cmp.Or(os.MkdirAll("contest/images", 0o700), os.WriteFile("private.jpg", nil, 0o600), os.WriteFile("contest/images/a.jpg", nil, 0o600),
 		os.Symlink("../../private.jpg", "contest/images/link.jpg"), os.Symlink("../..", "contest/images/up"), os.Symlink("a.jpg", "contest/images/b.jpg"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	ofPictures := api.Card{Card: ml.Card{Columns: []ml.Column{ml.ImageColumn()}}}
 	for names, isSent := range map[string]bool{
 		"a.jpg b.jpg gone.jpg": true, "contest/images/a.jpg": true, filepath.Join(home, "contest/images/a.jpg"): true,
 		"a.jpg ../../private.jpg": false, "../private.jpg": false, "private.jpg": false, filepath.Join(home, "private.jpg"): false,
 		"a.jpg link.jpg": false, "a.jpg up/private.jpg": false, "a.jpg ../../private.zip/1.jpg": false,
 	} {
-		if err := os.WriteFile("contest/list.csv", []byte("file,label\n"+strings.ReplaceAll(names+" ", ".jpg ", ".jpg,rose\n")), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		must.WriteFile(t, "contest/list.csv", "file,label\n"+strings.ReplaceAll(names+" ", ".jpg ", ".jpg,rose\n"))
 		_, _, err := batch.Test{Path: "contest/list.csv", Persisted: true}.Read(t.Context(), &api.Client{IsLocal: true}, ofPictures)
 		if (err == nil) != isSent || err != nil && !strings.Contains(err.Error(), "outside its folder") {
 			t.Errorf("%s: got %v", names, err)

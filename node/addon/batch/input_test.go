@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/node/api"
@@ -16,9 +17,7 @@ import (
 
 func TestTheLastRowOfAPipeShowsHowToReadItsFirstChunk(t *testing.T) {
 	pipe, writer, err := os.Pipe()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer func(old *os.File) { os.Stdin = old; pipe.Close() }(os.Stdin)
 	os.Stdin = pipe
 	go func() {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/node/addon/labels"
 )
 
@@ -29,11 +30,11 @@ func countLabels(l *labels.Store) map[string]int {
 func TestATableReplacesOnlyItsOwnEarlierRows(t *testing.T) {
 	for _, values := range []int{4, 20, 200} {
 		l, _ := open(t, t.TempDir())
-		check(t, add(l, drawn(1, 50, values, "monday")), add(l, drawn(2, 50, values, "tuesday")), add(l, drawn(3, 50, values, "friday")))
+		must.NoError(t, add(l, drawn(1, 50, values, "monday")), add(l, drawn(2, 50, values, "tuesday")), add(l, drawn(3, 50, values, "friday")))
 		if got := countLabels(l); got["monday"] != 50 || got["tuesday"] != 50 || got["friday"] != 50 {
 			t.Errorf("%d values: three tables leave %v", values, got)
 		}
-		check(t, add(l, drawn(2, 70, values, "corrected")), add(l, drawn(1, 50, values, "monday")))
+		must.NoError(t, add(l, drawn(2, 70, values, "corrected")), add(l, drawn(1, 50, values, "monday")))
 		if got := countLabels(l); got["monday"] != 50 || got["tuesday"] != 0 || got["corrected"] != 70 || got["friday"] != 50 {
 			t.Errorf("%d values: a longer and an equal table leave %v", values, got)
 		}
@@ -44,7 +45,7 @@ func TestATableInAnotherOrderReplacesItsRows(t *testing.T) {
 	l, _ := open(t, t.TempDir())
 	again := drawn(1, 100, 500, "corrected")
 	slices.Reverse(again)
-	check(t, add(l, drawn(1, 100, 500, "first")), add(l, again))
+	must.NoError(t, add(l, drawn(1, 100, 500, "first")), add(l, again))
 	if got := countLabels(l); got["first"] != 0 || got["corrected"] != 100 {
 		t.Errorf("it has %v", got)
 	}
@@ -67,7 +68,7 @@ func TestTablesWithFewDistinctRowsAreCountedOnce(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			l, _ := open(t, t.TempDir())
 			for _, rows := range c.tables {
-				check(t, add(l, rows))
+				must.NoError(t, add(l, rows))
 			}
 			if got := len(l.Rows()); got != c.want {
 				t.Errorf("it has %d rows, want %d", got, c.want)

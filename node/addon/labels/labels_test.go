@@ -13,6 +13,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/addon/labels"
 	"caucus/node/api"
@@ -23,14 +24,10 @@ import (
 func open(t *testing.T, root string, from ...string) (*labels.Store, *state.Folder) {
 	t.Helper()
 	folder, err := state.OpenFolder(root, "bo")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	t.Cleanup(func() { folder.Close() })
 	l, err := labels.Open(folder, labels.Config{From: from}, slog.New(slog.DiscardHandler))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	l.SetModels([]input.Names{input.NewNames([]string{"x"})})
 	return l, folder
 }
@@ -55,18 +52,12 @@ func areEqual(a, b []labels.Row) bool {
 func TestLabelsSurviveRestartAndCorruptLines(t *testing.T) {
 	root := t.TempDir()
 	l, folder := open(t, root)
-	if err := errors.Join(add(l, rows(0, 999)), add(l, []labels.Row{row(5, "no"), row(2000, "no"), row(2001, "no")})); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, add(l, rows(0, 999)), add(l, []labels.Row{row(5, "no"), row(2000, "no"), row(2001, "no")}))
 	folder.Close()
 	text, err := os.ReadFile(folder.Path("labels.jsonl"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	damaged := strings.Replace(string(text), `{"features":{"x":7}`, `{"featu`, 1)
-	if err := os.WriteFile(folder.Path("labels.jsonl"), []byte(damaged+`{"features":{"x":3`), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, folder.Path("labels.jsonl"), damaged+`{"features":{"x":3`)
 
 	l, _ = open(t, root)
 	got := l.Rows()
@@ -123,9 +114,7 @@ func TestManyLabelsAreAllKept(t *testing.T) {
 	for x := range 3000 {
 		sorted = append(sorted, row(x, strconv.Itoa(x/1000)))
 	}
-	if err := errors.Join(add(l, []labels.Row{row(-1, "typed")}), add(l, sorted)); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, add(l, []labels.Row{row(-1, "typed")}), add(l, sorted))
 	folder.Close()
 	l, _ = open(t, root)
 	count := map[string]int{}
@@ -159,7 +148,7 @@ func TestFullStoreSamplesRowsAndAcceptsCorrections(t *testing.T) {
 		sorted = append(sorted, row(x, strconv.Itoa(x/10_000)))
 	}
 	left, err := l.Add(packed(sorted))
-	check(t, l.Share(""))
+	must.NoError(t, l.Share(""))
 	count := map[string]int{}
 	for _, r := range l.Rows() {
 		count[r.Label]++
@@ -180,9 +169,7 @@ func TestFullStoreSamplesRowsAndAcceptsCorrections(t *testing.T) {
 func TestUndoBringsBackWhatWasOverwritten(t *testing.T) {
 	root := t.TempDir()
 	l, folder := open(t, root)
-	if err := errors.Join(add(l, []labels.Row{row(1, "yes")}), add(l, []labels.Row{row(1, "no"), row(2, "no")})); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, add(l, []labels.Row{row(1, "yes")}), add(l, []labels.Row{row(1, "no"), row(2, "no")}))
 	folder.Close()
 	l, _ = open(t, root) // the next day
 	if err := l.Undo(); err != nil || len(l.Rows()) != 1 || l.Rows()[0].Label != "yes" {
@@ -200,9 +187,7 @@ func TestUndoAfterRowsThatCouldNotBeWritten(t *testing.T) {
 	l, folder := open(t, t.TempDir())
 	file := folder.Path("labels.jsonl")
 	// As on a disk with room for the old rows, and not for the new ones.
-	if err := errors.Join(add(l, rows(0, 2)), add(l, rows(2, 5)), os.Remove(file), os.MkdirAll(file+"/full", 0o700)); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, add(l, rows(0, 2)), add(l, rows(2, 5)), os.Remove(file), os.MkdirAll(file+"/full", 0o700))
 	if add(l, rows(5, 9)) == nil {
 		t.Fatal("it has written the rows")
 	}
@@ -224,15 +209,11 @@ func TestAMovedImageGetsItsNewLabel(t *testing.T) {
 func TestRowsCountOnlyForTheTargetThatTheyWereGivenFor(t *testing.T) {
 	_, folder := open(t, t.TempDir())
 	const old = `{"features":{"x":1},"label":"1","scope":"team"}` + "\n" // without a target
-	if err := os.WriteFile(folder.Path("labels.jsonl"), []byte(old), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, folder.Path("labels.jsonl"), old)
 	predict := func(target string, want ...string) *labels.Store {
 		t.Helper()
 		l, err := labels.Open(folder, labels.Config{Target: target}, slog.New(slog.DiscardHandler))
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		var got []string
 		own, _ := l.TrainingRows()
 		for _, row := range own {
@@ -245,14 +226,10 @@ func TestRowsCountOnlyForTheTargetThatTheyWereGivenFor(t *testing.T) {
 	}
 	predict("survived", "1")
 	l := predict("quality")
-	if err := errors.Join(add(l, []labels.Row{row(1, "7")}), l.Share(""), add(l, []labels.Row{row(2, "8")}), l.Undo()); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, add(l, []labels.Row{row(1, "7")}), l.Share(""), add(l, []labels.Row{row(2, "8")}), l.Undo())
 	if shared := predict("survived", "1").Labels().Shared; shared > 0 {
 		t.Errorf("the consent for another target shares %d rows", shared)
 	}
-	if err := predict("quality", "7").Clear(); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, predict("quality", "7").Clear())
 	predict("survived")
 }

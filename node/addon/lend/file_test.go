@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/modelfile"
 	"caucus/node/addon/lend"
@@ -31,16 +32,10 @@ func mailed(t testing.TB) (parts fileParts) {
 	m := fitted(t, "tree")
 	card := team.Card{Card: m.Card().Redacted(0), Lends: true, MembersOnly: true, Credit: map[identity.ID]team.Credit{"teammate": {}}}
 	file, err := lend.WriteFile(identity.Generate(), "north", card, pack(t, m), nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	z, err := gzip.NewReader(bytes.NewReader(file))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := json.NewDecoder(z).Decode(&parts); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
+	must.NoError(t, json.NewDecoder(z).Decode(&parts))
 	return parts
 }
 
@@ -126,9 +121,7 @@ func TestExportsOfFormat7StillPredict(t *testing.T) {
 func TestExportWithTrainingRowsIsRejected(t *testing.T) {
 	knn := fitted(t, "knn")
 	var model bytes.Buffer
-	if err := knn.Save(&model); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, knn.Save(&model))
 	file, _ := lend.WriteFile(identity.Generate(), "north", team.Card{Card: knn.Card().Redacted(0), Lends: true}, model.Bytes(), nil)
 	if _, err := lend.ReadFile(file); err == nil || !strings.Contains(err.Error(), "stores training rows") {
 		t.Errorf("it is read: %v", err)

@@ -15,6 +15,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
@@ -26,27 +27,21 @@ import (
 func fitted(t testing.TB, kind string) *train.Model {
 	t.Helper()
 	m, err := train.New(t.Context(), dataset.Iris(), train.Options{Kind: kind})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return m
 }
 
 func pack(t testing.TB, m ml.Model) []byte {
 	t.Helper()
 	file, err := lent.Encode(m, "")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return file
 }
 
 func open(t testing.TB, root string) (copies *lend.Store, stop func() error) {
 	t.Helper()
 	folder, err := state.OpenFolder(root, "ana")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	t.Cleanup(func() { folder.Close() })
 	if copies, err = lend.Open(folder, slog.New(slog.DiscardHandler), nil); err != nil {
 		t.Fatal(err)
@@ -88,9 +83,7 @@ func TestLentModelContainsNoTrainingRows(t *testing.T) {
 	}
 	m := fitted(t, "tree")
 	copied, err := train.Load(bytes.NewReader(pack(t, m)))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	rows := []ml.Row{dataset.Iris().Row(0)}
 	own, _ := m.Predict(t.Context(), rows)
 	other, _ := copied.Predict(t.Context(), rows)
@@ -105,9 +98,7 @@ func TestInvalidLentModelIsRejectedAndOldOneKept(t *testing.T) {
 	copies, stop := open(t, root)
 	good := fitted(t, "tree")
 	file := pack(t, good)
-	if err := copies.Borrow(bo, 1, good.Card(), file, (&sender{file: file}).ask); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, copies.Borrow(bo, 1, good.Card(), file, (&sender{file: file}).ask))
 	var bomb bytes.Buffer
 	z := gzip.NewWriter(&bomb)
 	z.Write(make([]byte, 40<<20))
@@ -169,13 +160,9 @@ func TestTransferResumesAfterDisconnect(t *testing.T) {
 func FuzzCopy(f *testing.F) {
 	m := fitted(f, "tree")
 	z, err := gzip.NewReader(bytes.NewReader(pack(f, m)))
-	if err != nil {
-		f.Fatal(err)
-	}
+	must.NoError(f, err)
 	text, err := io.ReadAll(z)
-	if err != nil {
-		f.Fatal(err)
-	}
+	must.NoError(f, err)
 	f.Add(text)
 	copies, _ := open(f, f.TempDir())
 	run := int64(0)
@@ -200,9 +187,7 @@ func TestALargeModelIsNotLent(t *testing.T) {
 	table := *dataset.Iris()
 	table.Labels = []string{"a", "b", strings.Repeat("c", 33<<20)}
 	m, err := train.New(t.Context(), &table, train.Options{Kind: "tree"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	if file, err := lent.Encode(m, ""); err == nil || !strings.Contains(err.Error(), "larger than 32 MB") {
 		t.Errorf("a file of %d bytes is lent: %v", len(file), err)
 	}

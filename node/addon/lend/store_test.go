@@ -1,12 +1,12 @@
 package lend_test
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"testing"
 
 	"caucus/cluster/identity"
+	"caucus/internal/must"
 	"caucus/node/model/lent"
 	"caucus/node/team"
 )
@@ -15,17 +15,13 @@ func TestLentModelIsSavedOnceDiskRecovers(t *testing.T) {
 	root := filepath.Join(t.TempDir(), "Ana [work]")
 	copies, stop := open(t, root)
 	folder := filepath.Join(root, "ana", "lent")
-	if err := os.Remove(folder); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, os.Remove(folder))
 	m := fitted(t, "tree")
 	s := &sender{file: pack(t, m)}
 	if err := copies.Borrow(bo, 1, m.Card(), s.file, s.ask); err != nil || runOf(copies) != 1 {
 		t.Fatalf("the copy should vote, and be saved later: %v", err)
 	}
-	if err := os.Mkdir(folder, 0o700); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, os.Mkdir(folder, 0o700))
 	stop()
 	if copies, _ = open(t, root); runOf(copies) != 1 {
 		t.Error("after a restart, the copy is gone")
@@ -36,9 +32,7 @@ func TestUnreadableLentModelIsKeptAndCorruptOneDeleted(t *testing.T) {
 	root := t.TempDir()
 	unreadable, damaged := filepath.Join(root, "ana", "lent", "bo"), filepath.Join(root, "ana", "lent", "cy")
 	// An empty folder can be removed like a file, and reading it fails on every system, even for root.
-	if err := errors.Join(os.MkdirAll(unreadable, 0o700), os.WriteFile(damaged, []byte("{"), 0o600)); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, os.MkdirAll(unreadable, 0o700), os.WriteFile(damaged, []byte("{"), 0o600))
 	open(t, root)
 	if left, _ := os.ReadDir(filepath.Dir(damaged)); len(left) != 1 || left[0].Name() != "bo" {
 		t.Errorf("want only the unreadable copy to stay, got %v", left)
@@ -52,9 +46,7 @@ func TestLentModelIsNotFetchedBeyondCountLimit(t *testing.T) {
 	var other *identity.Key
 	for range lent.MaxCopies {
 		other = identity.Generate()
-		if err := copies.Borrow(other, 1, m.Card(), s.file, s.ask); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, copies.Borrow(other, 1, m.Card(), s.file, s.ask))
 	}
 	s.sends = 0
 	if err := copies.Borrow(bo, 1, m.Card(), s.file, s.ask); err == nil || s.sends != 0 {

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/addon/pack"
 )
@@ -18,9 +19,7 @@ func FuzzPack(f *testing.F) {
 		return zip(bytes.Replace(text, []byte(placeholder), base64.StdEncoding.AppendEncode(nil, zip(model)), 3))
 	}
 	var file map[string]any
-	if err := json.Unmarshal(unzip(stored(f)), &file); err != nil {
-		f.Fatal(err)
-	}
+	must.NoError(f, json.Unmarshal(unzip(stored(f)), &file))
 	for _, m := range file["members"].([]any) {
 		member := m.(map[string]any)
 		model, _ := base64.StdEncoding.DecodeString(member["model"].(string))

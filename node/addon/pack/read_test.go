@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/node/addon/pack"
@@ -15,9 +16,7 @@ import (
 func stored(t testing.TB) []byte {
 	t.Helper()
 	file, err := os.ReadFile("testdata/format-3.caucus")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return file
 }
 

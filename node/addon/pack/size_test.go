@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/node/addon/pack"
 )
 
@@ -17,9 +18,7 @@ func TestPackedModelsShareAMemoryLimit(t *testing.T) {
 	var file map[string]any
 	var old struct{ Members []struct{ Model []byte } }
 	for _, to := range []any{&file, &old} {
-		if err := json.Unmarshal(unzip(stored(t)), to); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, json.Unmarshal(unzip(stored(t)), to))
 	}
 	member := file["members"].([]any)[0].(map[string]any)
 	model := bytes.TrimSuffix(unzip(old.Members[0].Model), []byte("}"))

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/table"
 	"caucus/node/api/columnar"
@@ -19,9 +20,7 @@ func TestDecodeReturnsTheEncodedValues(t *testing.T) {
 		{Cells: []any{true, int64(1<<60 + 1)}},
 	}
 	message, err := columnar.Encode(2, columns, "about")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	var meta string
 	rows, err := columnar.Decode(message, &meta)
 	want := []ml.Row{

@@ -6,6 +6,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
@@ -21,17 +22,13 @@ import (
 func FuzzAnswers(f *testing.F) {
 	iris := dataset.Iris()
 	model, err := train.New(f.Context(), iris, train.Options{Kind: "tree"})
-	if err != nil {
-		f.Fatal(err)
-	}
+	must.NoError(f, err)
 	means := centroids.FromDataset(iris, centroids.MinRows, model.Card())
 	asked := input.Rows{Names: input.NamesOf(iris.Columns), Values: []ml.Row{iris.Row(0), iris.Row(60), iris.Row(120)}}
 	cards := map[bool]ml.Card{false: model.Card(), true: {Columns: iris.Columns, Number: &ml.NumberCard{Max: 10}}}
 	for _, isRegression := range []bool{false, true} {
 		w := lentpredictions.NewWriter(model, cards[isRegression], nil)
-		if err := w.Add(f.Context(), asked); err != nil {
-			f.Fatal(err)
-		}
+		must.NoError(f, w.Add(f.Context(), asked))
 		w.AddCentroids(f.Context(), means)
 		file, _ := w.File()
 		m, err := lentpredictions.Read(file, cards[isRegression])

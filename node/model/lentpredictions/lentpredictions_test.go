@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/input"
 	"caucus/node/model/lentpredictions"
@@ -35,17 +36,11 @@ var card = ml.Card{Labels: strings.Split("abcdefghij", ""), Columns: []ml.Column
 func lend(t *testing.T, rows []ml.Row, dropped ...string) ([]byte, *lentpredictions.Model) {
 	t.Helper()
 	w := lentpredictions.NewWriter(echo{card}, card, dropped)
-	if err := cmp.Or(lentpredictions.Check(card, len(rows)), w.Add(t.Context(), input.Rows{Names: input.NamesOf(card.Columns), Values: rows})); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, cmp.Or(lentpredictions.Check(card, len(rows)), w.Add(t.Context(), input.Rows{Names: input.NamesOf(card.Columns), Values: rows})))
 	file, err := w.File()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	m, err := lentpredictions.Read(file, card)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return file, m
 }
 
@@ -90,9 +85,7 @@ func TestFileRevealsNoCellAndIgnoresDroppedColumns(t *testing.T) {
 func TestRowsThatOnlyADroppedColumnTellsApartAreRefused(t *testing.T) {
 	lend(t, []ml.Row{row(1, "a"), row(11, "a")}, "x") // their answers are equal
 	w := lentpredictions.NewWriter(echo{card}, card, []string{"x"})
-	if err := w.Add(t.Context(), input.Rows{Names: input.NamesOf(card.Columns), Values: []ml.Row{row(1, "a"), row(2, "a")}}); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, w.Add(t.Context(), input.Rows{Names: input.NamesOf(card.Columns), Values: []ml.Row{row(1, "a"), row(2, "a")}}))
 	if _, err := w.File(); err == nil || !strings.Contains(err.Error(), "dropped column") {
 		t.Errorf("got %v, want a refusal", err)
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/model/llm"
 	"caucus/node/model/upstream"
@@ -39,9 +40,7 @@ func testOutage(t *simulation.T, isRemote bool) {
 		address = host.OpenTunnel(8080).URL
 	}
 	opened, err := llm.Open(address+"/v1?key="+key, "mini", key, upstream.Options{Machine: host.Start().Machine}, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	model := opened.Named(ml.Card{Labels: []string{"no", "yes"}}).(ml.External)
 
 	ctx, stop := context.WithCancel(t.Context())

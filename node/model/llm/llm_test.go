@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/model/upstream"
 )
@@ -40,9 +41,7 @@ func chat(t *testing.T, o task, answer http.HandlerFunc) (m *Model, ask func(sex
 	server := httptest.NewServer(mux)
 	t.Cleanup(server.Close)
 	m, err := Open(server.URL, "llama3.2", key, o.Options, o.Examples)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return m, func(sex string) (ml.Prediction, error) {
 		p, err := m.Predict(t.Context(), []ml.Row{{ml.Text(sex), ml.Number(40)}})
 		if err != nil {
@@ -173,9 +172,7 @@ func TestOllamaModelLoadOutlivesRequestTimeout(t *testing.T) {
 	server := httptest.NewServer(mux)
 	defer server.Close()
 	m, err := Open(server.URL, "llama3.2", "", titanic.Options, titanic.Examples)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	if model := <-tries; model != "llama3.2" {
 		t.Errorf("it loads %q", model)
 	}
@@ -253,9 +250,7 @@ func TestAzureOpenAI(t *testing.T) {
 	defer server.Close()
 	for _, path := range []string{deployment, deployment + "/chat/completions"} {
 		m, err := Open(server.URL+path+"?api-version=2024-10-21", "mini", key, titanic.Options, titanic.Examples)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		if p, err := m.Predict(t.Context(), []ml.Row{{ml.Text("male")}}); err != nil || p[0].Label != 1 {
 			t.Errorf("%s: %+v, %v", path, p, err)
 		}

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 )
@@ -30,13 +31,9 @@ func startApps(t *testing.T) (urls map[string]string) {
 	apps.Stderr = os.Stderr
 	_, inErr := apps.StdinPipe()
 	stdout, outErr := apps.StdoutPipe()
-	if err := cmp.Or(inErr, outErr, apps.Start()); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, cmp.Or(inErr, outErr, apps.Start()))
 	t.Cleanup(func() { apps.Wait() })
-	if err := json.NewDecoder(stdout).Decode(&urls); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, json.NewDecoder(stdout).Decode(&urls))
 	return urls
 }
 

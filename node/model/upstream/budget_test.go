@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/images"
 	"caucus/node/model/upstream/detect"
@@ -30,9 +31,7 @@ func inspectTwice(t *testing.T, source string, o Options) (first, last detect.Re
 	o.Inspection = detect.NewInspection()
 	inspect := func() detect.Report {
 		s, err := Open(ctx, source, o)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		return s.Inspect(ctx)
 	}
 	if first = inspect(); len(first.Suggestions) > 0 {
@@ -228,9 +227,7 @@ func TestSelectorIsSuggestedForImageAppsHTMLReply(t *testing.T) {
 	folder := t.TempDir()
 	for i := range 40 {
 		file, err := os.Create(filepath.Join(folder, fmt.Sprint(i, ".png")))
-		if err := cmp.Or(err, png.Encode(file, image.NewGray(image.Rect(0, 0, 10+i, 29))), file.Close()); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, cmp.Or(err, png.Encode(file, image.NewGray(image.Rect(0, 0, 10+i, 29))), file.Close()))
 		o.Images = append(o.Images, images.File{Path: file.Name(), Label: o.Labels[i/20]})
 	}
 	var requests atomic.Int32

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/model/upstream/naming"
 	"caucus/tests/simulation"
@@ -36,9 +37,7 @@ func testAServerThatIsNotUnderstoodGetsFewRequests(t *simulation.T) {
 		http.NotFound(w, r)
 	}))
 	m, err := Open(t.Context(), url, Options{Labels: iris, Machine: t.Local.Machine})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	search, row := requests.Swap(0), []ml.Row{numbers(7.77, 3, 6, 2)}
 	for range 20 {
 		if _, err := m.Predict(t.Context(), row); err == nil || !strings.Contains(err.Error(), "Add your app's route") {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/node/model/upstream/wire"
@@ -63,9 +64,7 @@ func TestGradioInputsAreMatchedToFeaturesUsingTable(t *testing.T) {
 		csv += fmt.Sprintf("%d,%d,%d\n", fare, age, above(30, float64(age)))
 	}
 	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "Survived"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	age, price := numberInput("Passenger age (years)"), numberInput("Ticket price")
 	for _, url := range []string{
 		standIn(t, age, price, func(age, _ any) any { return above(30, age.(float64)) }),

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/node/model/upstream"
 	"caucus/tests/simulation"
 )
@@ -28,9 +29,7 @@ func testHealthChecks(t *simulation.T, status int, limit int64) {
 		w.WriteHeader(status)
 	}))
 	server, err := upstream.Open(t.Context(), host.OpenTunnel(5000).URL, upstream.Options{Machine: process.Machine})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	requests.Store(0)
 	day, cancel := context.WithTimeout(t.Context(), 24*time.Hour)
 	defer cancel()

@@ -8,7 +8,6 @@ import (
 	"image/color"
 	"image/png"
 	"net/http"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -16,6 +15,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/images"
 )
@@ -56,9 +56,7 @@ func numberedFolders(t *testing.T) Options {
 	o, folder := Options{Columns: []ml.Column{ml.ImageColumn()}}, t.TempDir()
 	for n := 1; n <= 12; n++ {
 		file := images.File{Path: filepath.Join(folder, strconv.Itoa(n)+".png"), Label: strconv.Itoa(n)}
-		if err := os.WriteFile(file.Path, plainPicture(color.Gray{Y: uint8(20 * n)}), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		must.WriteFile(t, file.Path, plainPicture(color.Gray{Y: uint8(20 * n)}))
 		o.Labels, o.Images = append(o.Labels, file.Label), append(o.Images, file)
 	}
 	return o

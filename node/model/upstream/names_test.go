@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
@@ -52,9 +53,7 @@ func TestFeatureNamesAreAdoptedOnlyIfOrderFits(t *testing.T) {
 			csv += fmt.Sprintf("%v,%v,%v,%d\n", x[0], x[1], x[2], label(x))
 		}
 		table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "saves"})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		m := rule{ml.Card{Target: "saves", Labels: table.Labels, Columns: table.Columns}, label}
 		return Teammate{name, m.card, centroids.FromDataset(table, centroids.MinRows, m.card), m.Predict}
 	}

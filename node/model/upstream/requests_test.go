@@ -20,6 +20,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/node/model/upstream/contract"
@@ -285,14 +286,10 @@ func TestDetectionSendsItsRequestsInTheRecordedOrder(t *testing.T) {
 	}
 	const file = "testdata/requests.golden"
 	if *update {
-		if err := os.WriteFile(file, []byte(strings.Join(got, "\n")), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, os.WriteFile(file, []byte(strings.Join(got, "\n")), 0o644))
 	}
 	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	want := strings.Split(string(text), "\n")
 	for i := range min(len(got), len(want)) {
 		if got[i] != want[i] {

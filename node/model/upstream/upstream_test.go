@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/node/model/upstream/naming"
@@ -40,9 +41,7 @@ func serve(t *testing.T, handler http.HandlerFunc) *httptest.Server {
 func mustOpen(t *testing.T, url string, o Options) *Server {
 	t.Helper()
 	m, err := Open(t.Context(), url, o)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return m
 }
 

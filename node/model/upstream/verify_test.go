@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/node/model/upstream/naming"
@@ -21,9 +22,7 @@ import (
 func optionsFor(t testing.TB, csv string) Options {
 	t.Helper()
 	data, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "target", ForApp: true})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return Options{Target: data.Target, Labels: data.Labels, Number: data.NumberCard(), Columns: data.Columns, Table: data}
 }
 
@@ -93,9 +92,7 @@ func TestVerification(t *testing.T) {
 					t.Errorf("notes %q, want %q", notes, c.warning)
 				}
 				p, err := m.Predict(t.Context(), []ml.Row{numbers(5, 75, 5)})
-				if err != nil {
-					t.Fatal(err)
-				}
+				must.NoError(t, err)
 				got := "abstains"
 				if p[0].Abstain == "" {
 					got = fmt.Sprint(o.Labels[p[0].Label], " ", p[0].Probabilities)

@@ -14,6 +14,7 @@ import (
 	"caucus/cluster"
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/input"
 	"caucus/node/scoring/collect"
@@ -59,9 +60,7 @@ func TestCollect(t *testing.T) {
 		"local no copy": {localOnly: true, noCopy: true, want: "owner [], copy [], voted false, retry 0s"},
 	} {
 		folder, err := state.OpenFolder(t.TempDir(), "ana")
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		defer folder.Close()
 		lent, card, got := &model{}, team.Card{Card: c.owner.Card(), Lends: true}, ""
 		for run, version := range []uint32{0, c.newVersion} {
@@ -84,9 +83,7 @@ func TestCollect(t *testing.T) {
 			cache := collect.Cache{Limits: collect.Limits{BatchCells: c.batchCells}}
 			cache.Load(folder)
 			voted := cache.Ask(t.Context(), v, q)[0][1].Abstain == "" // bo's vote on the oldest row
-			if err := cache.Save(folder, func(identity.ID) bool { return true }); err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, cache.Save(folder, func(identity.ID) bool { return true }))
 			got = fmt.Sprintf("owner %v, copy %v, voted %v, retry %v", c.owner.requests, lent.requests, voted, cache.RetryAfter(2*time.Second))
 		}
 		if got != c.want {
@@ -140,13 +137,9 @@ func TestStoredVotesSurviveLoadAndSave(t *testing.T) {
 	}
 	const fay = "fuedmhitwfwowkfoujlrheb775fpsd62"
 	root := t.TempDir()
-	if err := os.CopyFS(filepath.Join(root, "ida"), os.DirFS("../../../tests/testdata/0.10.0/state/nodes/ida")); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, os.CopyFS(filepath.Join(root, "ida"), os.DirFS("../../../tests/testdata/0.10.0/state/nodes/ida")))
 	folder, err := state.OpenFolder(root, "ida")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer folder.Close()
 	var want, got map[source]record
 	if !collect.Load(folder, "votes.gob", &want) {
@@ -156,12 +149,8 @@ func TestStoredVotesSurviveLoadAndSave(t *testing.T) {
 
 	var cache collect.Cache
 	cache.Load(folder)
-	if err := os.Remove(folder.Path("votes.gob")); err != nil {
-		t.Fatal(err)
-	}
-	if err := cache.Save(folder, func(id identity.ID) bool { return id != fay }); err != nil { // it writes only after a change
-		t.Fatal(err)
-	}
+	must.NoError(t, os.Remove(folder.Path("votes.gob")))
+	must.NoError(t, cache.Save(folder, func(id identity.ID) bool { return id != fay })) // it writes only after a change
 	if !collect.Load(folder, "votes.gob", &got) || len(got) == 0 || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v\nwant %v", got, want)
 	}
@@ -175,9 +164,7 @@ func TestVotesStoredWithoutOriginalsServeOnlyWhileMemberIsAway(t *testing.T) {
 	}
 	for isOnline, want := range map[bool]int{false: 1, true: 0} {
 		folder, err := state.OpenFolder(t.TempDir(), "ana")
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		defer folder.Close()
 		bo := &model{} // predicts the label 0
 		card := team.Card{Card: bo.Card(), Lends: true}
@@ -188,9 +175,7 @@ func TestVotesStoredWithoutOriginalsServeOnlyWhileMemberIsAway(t *testing.T) {
 			LentModels: map[identity.ID]*team.LentModel{"bo": {Model: bo}},
 		})
 		stored := record{collect.Hash(v.Member("bo").Card.Card, v.Self.Names.List), map[uint64]ml.Prediction{7: {Label: 1}}}
-		if err := collect.Save(folder, "votes.gob", map[source]record{{"bo"}: stored}); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, collect.Save(folder, "votes.gob", map[source]record{{"bo"}: stored}))
 		q := collect.Query{Rows: input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.Number(1)}}}, Keys: []uint64{7}}
 		q.VoteSources = func(m *team.Member) []*team.Member {
 			all, _ := collect.VoteSources(v, m, false)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"caucus/cluster/identity"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/node/team"
@@ -18,9 +19,7 @@ func TestColumnDigestIgnoresOnlyDroppedCells(t *testing.T) {
 			csv += fmt.Sprintf("%d,no,%s\n", 50+i%7, []string{"well", "ill"}[i%2])
 		}
 		table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "diagnosis", Drop: []string{"hiv"}})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		h := &Votes{Config: Config{Table: table}, hashes: team.TableHashes{Order: []byte(order)}}
 		return h.digestOfColumns(member, ml.Names(table.Columns))
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
 	"caucus/node/scoring/heldout"
@@ -27,13 +28,9 @@ func votesOf(t *testing.T, isReversed bool, edit func(cells []string) []string) 
 		slices.Reverse(lines[1:])
 	}
 	table, err := dataset.Read(strings.NewReader(strings.Join(lines, "\n")), dataset.Options{Label: "answer"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	model, err := train.New(t.Context(), table, train.Options{Kind: "tree"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return heldout.New(heldout.Config{Table: table}, model, 5)
 }
 

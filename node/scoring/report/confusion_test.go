@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/node/api"
 	"caucus/node/scoring/metrics"
 	"caucus/node/scoring/report"
@@ -32,9 +33,7 @@ func pageOf(t *testing.T, confusion [][]int, unknown int) string {
 	e.Always.Name, e.Always.Counted, e.Always.Accuracy = "always", e.Joint.Counted, float64(e.Always.Correct)/float64(e.Joint.Counted)
 	e.Members = []api.Score{e.Joint}
 	page, err := report.Page(e, report.Columns{}, "", time.Time{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return string(page)
 }
 

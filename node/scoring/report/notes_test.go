@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/node/api"
 	"caucus/node/note"
 	"caucus/node/scoring/report"
@@ -40,9 +41,7 @@ func TestReportIncludesOrRedactsEachNote(t *testing.T) {
 			}
 			var atClient api.Evaluation
 			reply, _ := json.Marshal(atNode)
-			if err := json.Unmarshal(reply, &atClient); err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, json.Unmarshal(reply, &atClient))
 			for _, e := range []api.Evaluation{atNode, atClient} {
 				page, err := report.Page(e, report.Columns{}, "", time.Time{})
 				has := func(text string) bool { return strings.Contains(html.UnescapeString(string(page)), text) }

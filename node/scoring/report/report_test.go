@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml/metric"
 	"caucus/node/api"
 	"caucus/node/scoring/report"
@@ -20,9 +21,7 @@ func TestReportOmitsRowDataAndEscapesNames(t *testing.T) {
 		Classes: []string{"well", evil}, Confusion: [][]int{{85, 5}, {5, 5}}, Noted: api.Noted{Notes: []string{"age 104 is far outside"}}, File: "/home/ana/a.csv",
 	}
 	page, err := report.Page(e, report.Columns{}, "0.5.0", time.Now())
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	for text, wanted := range map[string]bool{
 		"<script": false, "age 104": false, "/home/ana": false, "&lt;script&gt;": true, `<rect width="90.0%"`: true,
 		"recalled 5 of its 10 rows, with 5 false positives": true, "Wilson interval": true, "notes are withheld": true,

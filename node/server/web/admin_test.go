@@ -9,6 +9,7 @@ import (
 
 	"github.com/chromedp/chromedp/kb"
 
+	"caucus/internal/must"
 	"caucus/node"
 )
 
@@ -80,9 +81,7 @@ func TestARemovalAsksAboutOfflineMembers(t *testing.T) {
 	cy := startNode(t, contestant(t, "cy", 7), []*node.Node{ana})
 	p := openInFront(t, ana.WebUILink())
 	p.see("#members-online", "3 of 3 online")
-	if err := bo.Close(); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, bo.Close())
 	p.see("#members-online", "2 of 3 online")
 	p.openTab("#to-team")
 	p.press("#member-"+cy.Members(t.Context()).Self, kb.Enter)

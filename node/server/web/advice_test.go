@@ -17,6 +17,7 @@ import (
 	"testing"
 
 	"caucus/internal/advice"
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 	"caucus/node/api"
 )
@@ -81,9 +82,7 @@ func readSources(t *testing.T, endings string) map[string]string {
 		sources[path] = string(text)
 		return err
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return sources
 }
 

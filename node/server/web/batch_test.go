@@ -16,6 +16,7 @@ import (
 	"github.com/xuri/excelize/v2"
 
 	"caucus"
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 	"caucus/node"
 )
@@ -24,9 +25,7 @@ import (
 func predictedByCLI(t *testing.T, n *node.Node, path string) string {
 	t.Helper()
 	programs, err := programFolder()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	cmd := exec.CommandContext(t.Context(), filepath.Join(programs, "caucus"), "consensus", path, "--node", n.URL())
 	cmd.Env = append(os.Environ(), "CAUCUS_STATE_DIR="+t.TempDir())
 	var notes strings.Builder
@@ -66,9 +65,7 @@ func TestGuestGetsTheOutputOfTheCLI(t *testing.T) {
 func (p *page) downloadedColumns() map[string][]string {
 	p.t.Helper()
 	lines, err := csv.NewReader(strings.NewReader(p.download("#download", "rows-answers.csv"))).ReadAll()
-	if err != nil {
-		p.t.Fatal(err)
-	}
+	must.NoError(p.t, err)
 	columns := map[string][]string{}
 	for _, line := range lines[1:] {
 		for i, name := range lines[0] {
@@ -123,9 +120,7 @@ func TestBatchOffersSheetsAndTellsAGuestOfThePassword(t *testing.T) {
 		}
 	}
 	path := filepath.Join(t.TempDir(), "garden.xlsx")
-	if err := book.SaveAs(path); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, book.SaveAs(path))
 	n := startNodes(t, dataset.Iris(), 1)[0]
 	p := open(t, n.WebUILink())
 	p.dropPath(path)
@@ -152,9 +147,7 @@ func TestFileThatHasChangedIsNotSent(t *testing.T) {
 	path := p.file("sepal_length,sepal_width,petal_length,petal_width\n,,1.4,0.2\n")
 	p.sendFile(path, "#file-predict")
 	p.see("#scored .headline", "1 row")
-	if err := os.Remove(path); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, os.Remove(path))
 	p.click("#file-predict")
 	p.see("#scored", "Choose it again")
 }

@@ -5,7 +5,6 @@ package web_test
 import (
 	"encoding/json"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
@@ -28,9 +28,7 @@ func contestant(t *testing.T, name string, neighbours float64) node.Config {
 	t.Helper()
 	table := dataset.Iris()
 	model, err := train.New(t.Context(), table, train.Options{Kind: "knn", Params: map[string]float64{"n_neighbors": neighbours}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return node.Config{Name: name, Model: model, Table: table, Groups: centroids.FromDataset(table, 0, model.Card())}
 }
 
@@ -42,13 +40,9 @@ func hiddenTest(t *testing.T, card ml.Card) *split.Test {
 		csv += fmt.Sprintf("5.0%d1,3.41,1.45,0.21,setosa\n5.9%[1]d1,2.77,4.26,1.33,versicolor\n6.6%[1]d1,2.97,5.55,2.03,virginica\n", i)
 	}
 	path := filepath.Join(t.TempDir(), "test.csv")
-	if err := os.WriteFile(path, []byte(csv), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, path, csv)
 	test, err := split.OpenTest(t.Context(), path, card, nil, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return test
 }
 
@@ -81,9 +75,7 @@ func TestHostMemberAndGuestSeeLeaderboard(t *testing.T) {
 	p.click("#to-test")
 	p.see("#ranking", "100%")
 	p.wait(`[...document.querySelectorAll("#test-tab :is(section, button)")].filter((part) => part.checkVisibility()).map((part) => part.id).join() === "board,full-screen"`)
-	if err := ana.Close(); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, ana.Close())
 	p.see("#ranking .away", "ana")
 	p.clean()
 }
@@ -111,9 +103,7 @@ func (p *page) pretendBoard(entries []api.Entry) {
 		Keeper: "<i>teacher", Target: "<i>species", Rows: 268, Entries: entries,
 		Together: &api.Reference{Name: "together", Text: "83%", Models: len(entries)}, Always: &api.Reference{Answer: "<i>versicolor", Text: "33%"},
 	})
-	if err != nil {
-		p.t.Fatal(err)
-	}
+	must.NoError(p.t, err)
 	p.eval(pageModule + `.then(({ store }) => { window.store = store; })`)
 	p.wait(`store.board !== undefined`) // the real one has come
 	p.eval(fmt.Sprintf(pageModule+`.then(({ update }) => update({ board: %s }))`, board))

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 	"caucus/node"
 	"caucus/node/api"
@@ -48,9 +49,7 @@ func (p *page) saveScreenshot(path string) {
 	if err == nil {
 		err = os.WriteFile(path+suffix, picture, 0o600)
 	}
-	if err != nil {
-		p.t.Fatal(err)
-	}
+	must.NoError(p.t, err)
 }
 
 // crowd returns 40 members with every condition. relayOf names the relay of the i-th.

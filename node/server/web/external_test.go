@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 	"caucus/node"
 	"caucus/node/api"
@@ -26,9 +27,7 @@ func TestAMapOverATeammatesAppIsDrawnOnlyOnRequest(t *testing.T) {
 	app, iris := httptest.NewServer(routes), dataset.Iris()
 	defer app.Close()
 	model, err := upstream.Open(t.Context(), app.URL, upstream.Options{Labels: iris.Labels, Columns: iris.Columns})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	nodes := startNodes(t, iris, 1)
 	startNode(t, node.Config{Model: model}, nodes)
 	team := api.NewClient(nodes[0].URL(), strings.SplitN(nodes[0].WebUILink(), "password=", 2)[1])

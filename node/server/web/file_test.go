@@ -11,6 +11,7 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 )
 
@@ -109,9 +110,7 @@ func TestParquetFileIsPredictedAndEvaluated(t *testing.T) {
 		Species     string  `parquet:"species"`
 	}
 	var file strings.Builder
-	if err := parquet.Write(&file, []flower{{5, 3.4, 1.4, 0.2, "setosa"}, {7, 3, 6, 2.2, "virginica"}, {4.8, 3.2, 1.3, 0.2, "setosa"}}); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, parquet.Write(&file, []flower{{5, 3.4, 1.4, 0.2, "setosa"}, {7, 3, 6, 2.2, "virginica"}, {4.8, 3.2, 1.3, 0.2, "setosa"}}))
 	p := open(t, flowers(t)[0].WebUILink())
 	p.predictFile(file.String())
 	p.see("#scored .headline", "3 rows: ")
@@ -133,9 +132,7 @@ func TestImageFolderIsPredictedAndEvaluated(t *testing.T) {
 	}
 	folder := skies(2)
 	table, err := dataset.Open(skies(0), dataset.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	p := open(t, startNodes(t, table, 2)[0].WebUILink())
 	p.click("#to-file")
 	p.sendFile(folder, "#file-predict")

@@ -12,6 +12,7 @@ import (
 
 	"github.com/chromedp/chromedp/kb"
 
+	"caucus/internal/must"
 	"caucus/tests/headless"
 )
 
@@ -42,9 +43,7 @@ type firefoxWindow struct {
 
 func (w *firefoxWindow) call(method string, params object, result any) {
 	w.t.Helper()
-	if err := w.try(method, params, result); err != nil {
-		w.t.Fatal(err)
-	}
+	must.NoError(w.t, w.try(method, params, result))
 }
 
 func (w *firefoxWindow) try(method string, params object, result any) error {

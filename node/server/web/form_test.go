@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
@@ -25,9 +26,7 @@ func buyers(t *testing.T, cities ...string) *dataset.Dataset {
 		csv += fmt.Sprintf("%s,%d,%s,%t\n", city, 20+i%30, strings.Repeat("old", 1-min(i%5, 1)), (i%30 > 15) != (city == "Graz"))
 	}
 	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return table
 }
 
@@ -38,9 +37,7 @@ func TestFormPrefillsConstantColumnThatTeammateUses(t *testing.T) {
 	p.wait(`document.getElementById("decided")`)
 	others := buyers(t, "Wien", "Graz")
 	model, err := train.New(t.Context(), others, train.Options{Kind: "tree"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	startNode(t, node.Config{Model: model, Groups: centroids.FromDataset(others, 0, model.Card())}, nodes)
 	p.see("#fields", "city")
 	p.wait(`document.getElementById("value-2").value === "Wien"`)
@@ -56,9 +53,7 @@ func TestFormShowsTeammateOnlyFeatureEmpty(t *testing.T) {
 	var tables []*dataset.Dataset
 	for _, rows := range []string{"age,buys\n" + strings.Repeat("20,no\n50,yes\n", 20), "age,pet,buys\n" + strings.Repeat("20,cat,yes\n50,dog,no\n", 20)} {
 		table, err := dataset.Read(strings.NewReader(rows), dataset.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		tables = append(tables, table)
 	}
 	p := open(t, startNodes(t, tables[0], 1, tables[1])[0].WebUILink())

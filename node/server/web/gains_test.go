@@ -13,6 +13,7 @@ import (
 
 	"github.com/chromedp/chromedp/kb"
 
+	"caucus/internal/must"
 	"caucus/ml/centroids"
 	"caucus/ml/train"
 	"caucus/node"
@@ -53,9 +54,7 @@ func startSites(t *testing.T, isNumber bool, sites ...site) (nodes []*node.Node)
 	for _, s := range sites {
 		table := tableOf(t, siteRows(s.rows, isNumber))
 		model, err := train.New(t.Context(), table, train.Options{Kind: "knn"})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		c := node.Config{Name: s.name, Model: model, Table: table, MinRows: 5, Switches: s.switches}
 		c.Groups = centroids.FromDataset(table, 0, model.Card())
 		nodes = append(nodes, startNode(t, c, nodes))
@@ -176,9 +175,7 @@ func TestDumbbellGoesFromAloneToTogether(t *testing.T) {
 			p.wait(`!/beats your/.test(document.getElementById("test-tab").innerText)`) // the verdict is stated once
 			p.expectAccessibleTabs("sites", "test")
 
-			if err := nodes[1].Close(); err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, nodes[1].Close())
 			p.see("#gains tbody tr:last-child", "offline")
 			p.clean()
 		})

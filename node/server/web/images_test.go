@@ -11,6 +11,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
+	"caucus/internal/must"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
@@ -30,9 +31,7 @@ func (p *page) savePart(element, name string) {
 	if err == nil {
 		err = os.WriteFile(filepath.Join("../../../docs/images", name+".png"), image, 0o644)
 	}
-	if err != nil {
-		p.t.Fatal(err)
-	}
+	must.NoError(p.t, err)
 }
 
 // rename gives a node a name that does not come from this machine.
@@ -49,9 +48,7 @@ func saveNetwork(t *testing.T) {
 	var nodes []*node.Node
 	for _, m := range [][2]string{{"ana", "knn"}, {"bo", "randforest"}, {"cy", "svm"}, {"dee", "linear"}, {"eli", "tree"}} {
 		model, err := train.New(t.Context(), table, train.Options{Kind: m[1]})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		c := node.Config{Name: m[0], Model: model, Table: table, Groups: centroids.FromDataset(table, 0, model.Card())}
 		nodes = append(nodes, startNode(t, c, nodes))
 	}

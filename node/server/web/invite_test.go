@@ -9,6 +9,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
 	"caucus/node"
@@ -62,9 +63,7 @@ func TestThePageShowsTheAddressForPhones(t *testing.T) {
 	const address = "http://192.168.1.20:5001"
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	model, err := train.New(t.Context(), dataset.Iris(), train.Options{Kind: "knn"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	n := nodetest.Start(t, node.Config{Model: model, PublicURL: address})
 	p := open(t, n.WebUILink())
 	p.click("#invite")

@@ -10,6 +10,8 @@ import (
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
+
+	"caucus/internal/must"
 )
 
 // hasFocus is JavaScript.
@@ -103,8 +105,6 @@ func (p *page) look(step string) {
 		if err == nil {
 			err = os.WriteFile(filepath.Join(folder, fmt.Sprintf("%s-%d%s", step, size[0], suffix)), picture, 0o600)
 		}
-		if err != nil {
-			p.t.Fatal(err)
-		}
+		must.NoError(p.t, err)
 	}
 }

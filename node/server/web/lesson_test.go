@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp/kb"
+
+	"caucus/internal/must"
 )
 
 func TestALessonWithATableAndTheKeyboardAlone(t *testing.T) {
@@ -187,8 +189,6 @@ func skies(t *testing.T, name string, count, shift int) string {
 func write(t *testing.T, path, content string) string {
 	t.Helper()
 	os.MkdirAll(filepath.Dir(path), 0o700) // an error shows up in the next line
-	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, path, content)
 	return path
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
 	"caucus/node"
@@ -19,9 +20,7 @@ import (
 func tableOf(t *testing.T, csv string) *dataset.Dataset {
 	t.Helper()
 	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return table
 }
 
@@ -31,9 +30,7 @@ func flowers(t *testing.T, names ...string) (nodes []*node.Node) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	for i := range 3 {
 		csv, err := os.ReadFile(fmt.Sprintf("../../../ml/dataset/data/flowers/laptop-%d.csv", i+1))
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		c := member(t, tableOf(t, string(csv)), i)
 		if names != nil {
 			c.Name = names[i]
@@ -64,9 +61,7 @@ func TestMapStartsWithTopFeaturesForKNNForestAndSVM(t *testing.T) {
 	p := open(t, startNodes(t, dataset.Iris(), 1)[0].URL())
 	for _, kind := range []string{"knn", "randforest", "svm"} {
 		model, err := train.New(t.Context(), dataset.Iris(), train.Options{Kind: kind})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		p.do(chromedp.Navigate(startNode(t, node.Config{Model: model}, nil).URL()))
 		p.ready()
 		p.wait(texts("#map-say .axis") + ` === "petal_length,petal_width"`)
@@ -121,9 +116,7 @@ func TestMapShowsPredictionAtPointerOrKeyboardCursor(t *testing.T) {
 
 func TestMapShowsCategoricalAxes(t *testing.T) {
 	passengers, err := dataset.Read(strings.NewReader("sex,deck,survived\n"+strings.Repeat("female,1,yes\nfemale,3,yes\nmale,1,no\nmale,3,no\nmale,2,no\n", 10)), dataset.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	p := open(t, startNodes(t, passengers, 2)[0].WebUILink())
 	p.wait(`document.getElementById("map-x").selectedOptions[0]?.text === "sex"`) // the most important feature
 	p.wait(`[...document.querySelectorAll("#map-area .tick")].map((tick) => tick.textContent).join() === "male,female,1,2,3"`)
@@ -135,9 +128,7 @@ func TestMapShowsCategoricalAxes(t *testing.T) {
 
 func TestMapMarkerCoversNoClassName(t *testing.T) {
 	passengers, err := dataset.Read(strings.NewReader("sex,deck,survived\n"+strings.Repeat("female,A,yes\nfemale,B,yes\nmale,A,no\nmale,B,no\n", 10)), dataset.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	p := open(t, startNodes(t, passengers, 2)[0].WebUILink())
 	p.see("#map-say", "survived: yes")
 	for place, deck := range map[string]string{"75%": "A", "25%": "B"} { // the names are at 25%

@@ -9,6 +9,7 @@ import (
 
 	"github.com/chromedp/chromedp/kb"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 	"caucus/node"
 	"caucus/node/api"
@@ -24,9 +25,7 @@ func TestTheTeamIsOneTableWithAbsentMembers(t *testing.T) {
 	p.wait(`document.getElementById("team-tab").innerText.split("always setosa").length === 2`)
 	p.see("#compared", "all members")
 
-	if err := nodes[2].Close(); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, nodes[2].Close())
 	p.see("#members-online", "2 of 3 online")
 	p.see("#node", "Team of 2")
 	p.press("#members tr:last-child .opener", kb.Enter)
@@ -48,9 +47,7 @@ func TestAMutedMemberIsMarked(t *testing.T) {
 	var tables []*dataset.Dataset
 	for _, text := range []string{csv, swapped + "7,7,cone\n"} {
 		table, err := dataset.Read(strings.NewReader(text), dataset.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		tables = append(tables, table)
 	}
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())

@@ -16,6 +16,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"caucus/cluster/machine"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/node"
@@ -91,9 +92,7 @@ func has(element string) string { return fmt.Sprintf(`document.querySelector(%q)
 func predictOn(t *testing.T, n *node.Node) {
 	t.Helper()
 	reply, err := http.Post(n.URL()+"/consensus", "application/json", strings.NewReader(`{"features": [5, 3.4, 1.4, 0.2]}`))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer reply.Body.Close()
 	if reply.StatusCode != http.StatusOK {
 		t.Fatal(reply.Status)

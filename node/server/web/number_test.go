@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/node"
@@ -27,9 +28,7 @@ func houses(t *testing.T) *dataset.Dataset {
 		csv += fmt.Sprintf("%d,%d,%d\n", area, year, 20_000+900*area+500*(year-1920)+random.IntN(20_000))
 	}
 	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return table
 }
 

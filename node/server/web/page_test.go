@@ -21,6 +21,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
+	"caucus/internal/must"
 	"caucus/tests/headless"
 )
 
@@ -71,9 +72,7 @@ func open(t *testing.T, url string) *page {
 	p.do() // opens the tab, which has no limit
 	p.ctx, cancel = context.WithTimeout(ctx, 2*patience)
 	t.Cleanup(cancel)
-	if err := chromedp.Listen(p.ctx, p.note); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, chromedp.Listen(p.ctx, p.note))
 	p.do(chromedp.EmulateViewport(1280, 800), chromedp.Navigate(url))
 	p.wait(`document.getElementById("node").textContent`) // the form is there
 	return p
@@ -115,9 +114,7 @@ func (p *page) clean(expected ...string) {
 
 func (p *page) do(steps ...chromedp.Action[chromedp.Void]) {
 	p.t.Helper()
-	if err := chromedp.Do(p.ctx, steps...); err != nil {
-		p.t.Fatal(err)
-	}
+	must.NoError(p.t, chromedp.Do(p.ctx, steps...))
 }
 
 func (p *page) click(element string) { p.t.Helper(); p.do(chromedp.Click(chromedp.CSS(element))) }
@@ -222,9 +219,7 @@ func (p *page) drag(step input.DispatchDragEventType, x, y float64, paths ...str
 func (p *page) file(text string) string {
 	p.t.Helper()
 	path := filepath.Join(p.t.TempDir(), "rows.csv")
-	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-		p.t.Fatal(err)
-	}
+	must.WriteFile(p.t, path, text)
 	return path
 }
 
@@ -259,9 +254,7 @@ func (p *page) savedBy(step func(), name string) string {
 		p.t.Fatal("the browser saves no file")
 	}
 	text, err := os.ReadFile(filepath.Join(dir, name))
-	if err != nil {
-		p.t.Fatal(err)
-	}
+	must.NoError(p.t, err)
 	return string(text)
 }
 

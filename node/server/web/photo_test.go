@@ -15,6 +15,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 )
 
@@ -22,9 +23,7 @@ import (
 func shade(t *testing.T, grey uint8, width int) string {
 	var file bytes.Buffer
 	plain := image.NewPaletted(image.Rect(0, 0, width, width/2), color.Palette{color.Gray{grey}})
-	if err := (&png.Encoder{CompressionLevel: png.NoCompression}).Encode(&file, plain); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, (&png.Encoder{CompressionLevel: png.NoCompression}).Encode(&file, plain))
 	return file.String()
 }
 
@@ -36,9 +35,7 @@ func TestImagePredictionOnPhone(t *testing.T) {
 		os.WriteFile(path, []byte(shade(t, uint8(i*5+i/10*120), 40)), 0o600) // an error shows up in Open
 	}
 	table, err := dataset.Open(folder, dataset.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	p := open(t, startNodes(t, table, 2)[0].URL())
 	p.do(chromedp.EmulateViewport(375, 700))
 	expect := func(label string, width int) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/chromedp/chromedp/kb"
 
+	"caucus/internal/must"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
@@ -27,9 +28,7 @@ func labs(t *testing.T, switches privacy.Switches) *node.Node {
 		}
 		table := tableOf(t, "weight,pulse,doctor,diagnosis\n"+csv)
 		model, err := train.New(t.Context(), table, train.Options{Kind: "tree"})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		c := node.Config{Name: []string{"ana", "bo"}[k], Model: model, Groups: centroids.FromDataset(table, 0, model.Card())}
 		c.Switches = switches
 		nodes = append(nodes, startNode(t, c, nodes))

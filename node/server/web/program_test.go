@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/tests/program"
 )
 
@@ -60,20 +61,14 @@ func openInFront(t *testing.T, url string) *page {
 func (p *person) serve(t *testing.T) {
 	t.Helper()
 	programs, err := programFolder()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	cmd := exec.Command(filepath.Join(programs, "caucus"), "serve")
 	cmd.Dir = p.home
 	cmd.Env = append(os.Environ(), "PATH="+programs, "HOME="+p.home, "CAUCUS_STATE_DIR="+p.home, "CAUCUS_LISTEN=127.0.0.1:"+p.port, "CAUCUS_NEARBY=false")
 	out, err := cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	cmd.Stderr = cmd.Stdout
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, cmd.Start())
 	var terminal strings.Builder
 	links, ended := make(chan string, 1), make(chan struct{})
 	go func() {

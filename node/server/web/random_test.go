@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/internal/must"
 	"caucus/ml/centroids"
 	"caucus/node"
 	"caucus/node/nodetest"
@@ -151,9 +152,7 @@ func (w *walk) restart() {
 
 func (w *walk) comeOrGo() {
 	if w.bo != nil {
-		if err := w.bo.Close(); err != nil {
-			w.t.Fatal(err)
-		}
+		must.NoError(w.t, w.bo.Close())
 		w.bo = nil
 		w.see("#members-online", "1 of 2")
 		return
@@ -207,9 +206,7 @@ func startWalk(t *testing.T, seed uint64) *walk {
 	w.train("site.csv", siteRows(60, false), "outcome")
 	w.see("#invite-line", "outcome")
 	link, err := identity.ParseLink(joinLink.FindString(w.eval(`document.querySelector("#invite-line code").textContent`)))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	table := tableOf(t, siteRows(300, false))
 	w.spy = &spy{Model: trained(t, table, "knn")}
 	w.config = node.Config{
@@ -226,9 +223,7 @@ func startWalk(t *testing.T, seed uint64) *walk {
 func TestRandomSteps(t *testing.T) {
 	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("CAUCUS_SEED"), "1"), 10, 64)
 	rounds, roundsErr := strconv.Atoi(cmp.Or(os.Getenv("CAUCUS_ROUNDS"), "1"))
-	if err := cmp.Or(err, roundsErr); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, cmp.Or(err, roundsErr))
 	w := startWalk(t, seed)
 	steps := []struct {
 		name string

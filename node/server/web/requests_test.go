@@ -14,6 +14,7 @@ import (
 	cdppage "github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
 
+	"caucus/internal/must"
 	"caucus/node"
 	"caucus/node/addon/hiddentest/split"
 	"caucus/node/server"
@@ -127,9 +128,7 @@ func TestGuestWithoutEventStreamPollsRarely(t *testing.T) {
 
 	for range server.MaxGuestStreams {
 		stream, err := http.Post(teacher.URL()+"/events/public", "", nil)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		defer stream.Body.Close()
 	}
 	expect(newCountingProxy(t, teacher), "/ /card /consensus /events/public /page.css /page.js /theme.js")

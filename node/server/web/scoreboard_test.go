@@ -11,6 +11,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"caucus/internal/must"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
@@ -23,9 +24,7 @@ func TestScoreboardOfThirteenFitsProjectorAndPhone(t *testing.T) {
 	table := dataset.Iris()
 	student := func(i int, others []*node.Node) *node.Node {
 		model, err := train.New(t.Context(), table, train.Options{Kind: "knn", Params: map[string]float64{"n_neighbors": float64(1 + 8*i)}})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		c := node.Config{Name: fmt.Sprint("student-", i), Model: model, Table: table, Groups: centroids.FromDataset(table, 0, model.Card())}
 		return startNode(t, c, others)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node"
 	"caucus/node/nodetest"
@@ -110,9 +111,7 @@ func TestSavedImageHasPredictionAndNoSecret(t *testing.T) {
 	p.see("#invite-line", "#join=")
 	p.ready()
 	picture, err := png.Decode(strings.NewReader(p.download("#save-picture", "answer.png")))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	size := picture.Bounds().Size()
 	if r, g, b, _ := picture.At(size.X*4/5, size.Y/4).RGBA(); max(r, g, b)-min(r, g, b) < 0x1800 {
 		t.Errorf("the map has no colour: %x %x %x", r, g, b)

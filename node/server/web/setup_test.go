@@ -12,6 +12,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 	"github.com/xuri/excelize/v2"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 )
 
@@ -151,14 +152,10 @@ func workbook(t *testing.T, sheets ...string) string {
 		for i := range 40 {
 			err = cmp.Or(err, book.SetSheetRow(sheet, fmt.Sprint("A", i+2), &[]int{i % 2, i % 7, i % 3}))
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 	}
 	file, err := book.WriteToBuffer()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return file.String()
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"caucus"
+	"caucus/internal/must"
 	"caucus/tests/program"
 )
 
@@ -24,19 +25,13 @@ var joinFlag = regexp.MustCompile(`--join "(.*)"`)
 func servePrevious(t *testing.T, home string, args ...string) (link string, stop func()) {
 	t.Helper()
 	previous, err := program.CachedRelease()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	cmd := exec.Command(previous, append([]string{"serve"}, args...)...)
 	cmd.Env = append(os.Environ(), "HOME="+home, "CAUCUS_STATE_DIR="+home, "CAUCUS_LISTEN=127.0.0.1:0", "CAUCUS_NEARBY=false")
 	out, err := cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	cmd.Stderr = cmd.Stdout
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, cmd.Start())
 	stop = sync.OnceFunc(func() {
 		if cmd.Process.Signal(os.Interrupt) != nil {
 			cmd.Process.Kill()

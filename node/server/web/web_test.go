@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"caucus/cluster/identity"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
@@ -80,9 +81,7 @@ func TestGuestPredictsWithoutOwnerControls(t *testing.T) {
 
 func TestAbstentionIsNotShownAsAgreement(t *testing.T) {
 	petals, err := dataset.Read(strings.NewReader("petal_length,species\n"+strings.Repeat("1.4,setosa\n4.5,versicolor\n5.8,virginica\n", 20)), dataset.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	p := open(t, startNodes(t, dataset.Iris(), 2, petals)[0].URL())
 	p.click("#clear")
 	p.enter("#value-3", "0.2") // petal_width, which the third model does not know
@@ -127,9 +126,7 @@ func (s shared) Card() ml.Card {
 func TestLongModelNameFitsMembersTable(t *testing.T) {
 	nodes := startNodes(t, dataset.Iris(), 1)
 	knn, err := train.New(t.Context(), dataset.Iris(), train.Options{Kind: "knn"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	startNode(t, node.Config{Name: "emil", Model: shared{knn}}, nodes)
 	p := open(t, nodes[0].WebUILink())
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 2`)
@@ -144,9 +141,7 @@ func TestBannerWarnsIfMostSimilarMemberIsOffline(t *testing.T) {
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 2`)
 	p.click("#ask")
 	p.wait(`document.querySelectorAll(".votes tbody tr").length === 2`)
-	if err := nodes[1].Close(); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, nodes[1].Close())
 	p.see("#members-online", "1 of 2 online")
 	p.enter("#value-0", "115")
 	p.click("#ask")
@@ -161,9 +156,7 @@ func lengths(t *testing.T, from int) *dataset.Dataset {
 		csv += fmt.Sprintf("%d,%d,%s\n", from+i/2, i%4, map[bool]string{true: "short", false: "long"}[i < 12])
 	}
 	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return table
 }
 
@@ -178,9 +171,7 @@ func (late) Predict(ctx context.Context, _ []ml.Row) ([]ml.Prediction, error) {
 func TestUnneededVoteKeepsPredictionConfident(t *testing.T) {
 	nodes := startNodes(t, dataset.Iris(), 3)
 	model, err := train.New(t.Context(), dataset.Iris(), train.Options{Kind: "knn"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	startNode(t, node.Config{Model: late{model}}, nodes)
 	p := open(t, nodes[0].WebUILink())
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 4`)
@@ -203,9 +194,7 @@ func TestLargeCSVIsPredictedCompletely(t *testing.T) {
 
 	answers := p.download("#download", "rows-answers.csv")
 	table, err := dataset.Read(strings.NewReader(answers), dataset.Options{Label: "prediction"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	if table.Len() != rows || len(table.Labels) != 3 {
 		t.Errorf("the file has %d rows and the labels %v", table.Len(), table.Labels)
 	}
@@ -232,9 +221,7 @@ func TestTextFromTablesIsNeverHTML(t *testing.T) {
 		fmt.Fprintf(&csv, "%s%d,%d,%s%d\n", evil, i%2, i, evil, i%2)
 	}
 	table, err := dataset.Read(strings.NewReader(csv.String()), dataset.Options{Label: "kind"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	p := open(t, startNodes(t, table, 2)[0].WebUILink())
 	p.click("#ask")
 	p.see("#decided", evil)
@@ -257,9 +244,7 @@ func startNodes(t *testing.T, table *dataset.Dataset, count int, others ...*data
 func member(t *testing.T, table *dataset.Dataset, i int) node.Config {
 	t.Helper()
 	model, err := train.New(t.Context(), table, train.Options{Kind: "knn", Params: map[string]float64{"n_neighbors": float64(3 + 4*i)}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return node.Config{Model: model, Groups: centroids.FromDataset(table, 0, model.Card())}
 }
 
@@ -275,8 +260,6 @@ func startNode(t *testing.T, c node.Config, others []*node.Node) *node.Node {
 func trained(t *testing.T, table *dataset.Dataset, kind string) ml.Model {
 	t.Helper()
 	model, err := train.New(t.Context(), table, train.Options{Kind: kind})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return model
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/train"
@@ -29,9 +30,7 @@ func towns(t *testing.T, whose string, isLent bool) *node.Node {
 		}
 		table := tableOf(t, csv)
 		model, err := train.New(t.Context(), table, train.Options{Kind: "linear"})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		c := node.Config{Model: model, Table: table, Groups: centroids.FromDataset(table, 0, model.Card()), For: whose}
 		if isLent {
 			if c.LentFile, err = lent.Encode(model, ""); err != nil {

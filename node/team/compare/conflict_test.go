@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/node/team/compare"
@@ -15,9 +16,7 @@ import (
 func read(t *testing.T, csv string) *compare.File {
 	t.Helper()
 	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "kind", InTeam: true})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return fileOf(table)
 }
 

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
@@ -35,9 +36,7 @@ func (s shop) file(t *testing.T, random *rand.Rand) *compare.File {
 		csv += fmt.Sprintf("%s,%.4f,%.4f,%.4f\n", s.town, s.columns(visitors), s.columns(warmth), s.sales(sales))
 	}
 	table, err := dataset.Read(strings.NewReader(csv), dataset.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return fileOf(table)
 }
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
@@ -23,14 +24,10 @@ func teamWith(t *testing.T, cells ...func(i int) string) *similarity.Index {
 			file += cell(i) + ",yes\n"
 		}
 		table, err := dataset.Read(strings.NewReader(file), dataset.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		card := ml.Card{Columns: table.Columns}
 		set := centroids.FromDataset(table, 0, card)
-		if err := set.Check(card); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, set.Check(card))
 		members = append(members, &similarity.Summary{Card: card, Names: input.NamesOf(card.Columns), Centroids: set})
 	}
 	return similarity.NewIndex(members)

@@ -10,6 +10,7 @@ import (
 
 	"gonum.org/v1/gonum/floats"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/vote"
 	"caucus/node/vote/weight"
@@ -136,9 +137,7 @@ func TestEnsembleMatchesPythonReference(t *testing.T) {
 	if err == nil {
 		err = json.Unmarshal(b, &cases)
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	for n, c := range cases {
 		var ballots []vote.Ballot
 		for j, p := range c.P {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/node/vote/weight"
 )
 
@@ -27,9 +28,7 @@ func readCases(t *testing.T) (cases []testCase) {
 	if err == nil {
 		err = json.Unmarshal(b, &cases)
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return cases
 }
 

@@ -7,6 +7,7 @@ import (
 	"os"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/node/vote"
 	"caucus/node/vote/weight"
 )
@@ -23,9 +24,7 @@ func TestFitWeightsMatchesPythonReference(t *testing.T) {
 	if err == nil {
 		err = json.Unmarshal(b, &cases)
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	for n, c := range cases {
 		set := make(weight.ValidationSet, len(c.Y))
 		for i := range set {

@@ -16,6 +16,7 @@ import (
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
+	"caucus/internal/must"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 	"caucus/tests/simulation/laptop"
@@ -57,9 +58,7 @@ func disownAdmin(t *simulation.T, l *laptop.Laptop) {
 	token, _ := identity.ParseToken(tokenOf(t, l))
 	text, _ := json.Marshal(map[string]any{"id": membersOf(t, l).Admin.ID, "resigned_at": token.Digest([]byte("team"))})
 	l.Stop()
-	if err := os.WriteFile(filepath.Join(l.Home, "nodes", l.Name, "admin.json"), text, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, filepath.Join(l.Home, "nodes", l.Name, "admin.json"), text)
 	mustServe(t, l, "--name", l.Name)
 	time.Sleep(10 * time.Second)
 }
@@ -259,9 +258,7 @@ func TestReplicasPinTheAdministratorWhomeverTheyMeetFirst(t *testing.T) {
 			for range removals {
 				mustRemove(t, ana, "bo")
 			}
-			if err := os.WriteFile(s.flags[3], []byte(tokenOf(t, ana)), 0o600); err != nil {
-				t.Fatal(err)
-			}
+			must.WriteFile(t, s.flags[3], tokenOf(t, ana))
 			s.publish(s.add(2)...)
 			s.start(s.replicas...)
 			time.Sleep(time.Hour)
@@ -282,15 +279,11 @@ func TestAnAdministratorReturnsFromABackup(t *testing.T) {
 		team := newClass(t, "bo", "cy", "di")
 		ana, bo := team[0], team[1]
 		folder, backup := filepath.Join(ana.Home, "nodes"), t.TempDir()
-		if err := os.CopyFS(backup, os.DirFS(folder)); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, os.CopyFS(backup, os.DirFS(folder)))
 		mustRemove(t, ana, "di")
 		team[3].Stop()
 		ana.Stop()
-		if err := errors.Join(os.RemoveAll(folder), os.CopyFS(folder, os.DirFS(backup))); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, os.RemoveAll(folder), os.CopyFS(folder, os.DirFS(backup)))
 		mustServe(t, ana, "--name", "ana")
 		time.Sleep(time.Minute)
 		mustRemove(t, ana, "cy")
@@ -329,9 +322,7 @@ func TestUndeliveredAdminResignationArrivesOnRejoin(t *testing.T) {
 		bo.Stop()
 		time.Sleep(time.Second) // until ana has noticed
 		alone, err := ana.API().Leave(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		expectText(t, alone.LeaveNote, "they still take this node for their administrator")
 		mustServe(t, bo)
 		mustServe(t, ana, "--join", membersOf(t, bo).JoinLink)
@@ -345,9 +336,7 @@ func TestATokenFileCannotReplaceTheAdministratorsToken(t *testing.T) {
 		team, s := newClass(t, "eve", "bo"), newService(t)
 		ana, eve := team[0], team[1]
 		write := func(token string) {
-			if err := os.WriteFile(s.flags[3], []byte(token), 0o600); err != nil {
-				t.Fatal(err)
-			}
+			must.WriteFile(t, s.flags[3], token)
 		}
 		token := tokenOf(t, ana)
 		write(token)
@@ -396,9 +385,7 @@ func TestAPinnedReplicaFollowsItsTokenFileToANewAdministrator(t *testing.T) {
 		replica := s.add(1)[0]
 		for _, name := range []string{"ana", "ana-again"} {
 			admin := join(t, name, nil, "--admin")
-			if err := os.WriteFile(s.flags[3], []byte(tokenOf(t, admin)), 0o600); err != nil {
-				t.Fatal(err)
-			}
+			must.WriteFile(t, s.flags[3], tokenOf(t, admin))
 			s.publish(admin, replica)
 			s.start(replica)
 			time.Sleep(time.Minute)

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"caucus/cluster/identity"
+	"caucus/internal/must"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/api"
 	"caucus/node/server"
@@ -84,9 +85,7 @@ func TestGuestsGetALimitedNumberOfStreams(t *testing.T) {
 		l := newLesson(t, 300)
 		open := func() *http.Response {
 			reply, err := t.Local.Client().Post(l.tunnel.URL+"/events/public", "", nil)
-			if err != nil {
-				t.Fatal(err)
-			}
+			must.NoError(t, err)
 			t.Cleanup(func() { reply.Body.Close() })
 			return reply
 		}

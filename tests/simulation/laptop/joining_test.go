@@ -5,12 +5,12 @@ package laptop_test
 import (
 	"fmt"
 	"net/http"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 	"caucus/tests/simulation/laptop"
@@ -164,9 +164,7 @@ func TestAReplicaThatMissedARemovalCatchesUpByItsTokenFile(t *testing.T) {
 				if _, err := first.API().Remove(t.Context(), last.Name+"-knn"); err != nil {
 					t.Fatal(err)
 				}
-				if err := os.WriteFile(s.flags[3], []byte(tokenOf(t, first)), 0o600); err != nil {
-					t.Fatal(err)
-				}
+				must.WriteFile(t, s.flags[3], tokenOf(t, first))
 			}
 			for range earlier {
 				removeLast()
@@ -304,9 +302,7 @@ func TestATokenFileThatNobodyConfirmsIsReported(t *testing.T) {
 		s := newService(t)
 		s.publish(s.add(2)...)
 		s.start(s.replicas...)
-		if err := os.WriteFile(s.flags[3], []byte(strings.Repeat("A", 43)), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		must.WriteFile(t, s.flags[3], strings.Repeat("A", 43))
 		time.Sleep(time.Hour)
 		if text := s.replicas[0].Terminal(); strings.Count(text, "the token of --token-file is not this team's") != 1 {
 			t.Error(text)

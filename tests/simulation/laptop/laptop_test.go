@@ -5,13 +5,13 @@ package laptop_test
 import (
 	"bytes"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
 	"caucus/cmd/caucus/agent"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/tests/simulation"
@@ -24,16 +24,10 @@ func TestTrafficRecorderSeesInputRowBeforeEncryption(t *testing.T) {
 		ana, bo := laptop.New(t, "ana"), laptop.New(t, "bo")
 		bo.Prepare = func(p *simulation.Process, _ *agent.Host) { p.Record() }
 		table := filepath.Join(t.TempDir(), "table.csv")
-		if err := os.WriteFile(table, []byte("colour,ripe\n"+strings.Repeat("red,yes\ngreen,no\n", 20)), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		if err := ana.Serve(table, "--model", "tree"); err != nil {
-			t.Fatal(err)
-		}
+		must.WriteFile(t, table, "colour,ripe\n"+strings.Repeat("red,yes\ngreen,no\n", 20))
+		must.NoError(t, ana.Serve(table, "--model", "tree"))
 		team, _ := ana.API().Members(t.Context())
-		if err := bo.Serve(table, "--model", "tree", "--join", team.JoinLink); err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, bo.Serve(table, "--model", "tree", "--join", team.JoinLink))
 		for _, here := range []bool{true, false} {
 			row := api.Features{List: ml.Row{ml.Text("planted")}}
 			if _, err := bo.API().Consensus(t.Context(), row, api.Options{Wait: "all", Here: here}); err != nil {

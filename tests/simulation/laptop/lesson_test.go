@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 	"caucus/tests/simulation/laptop"
@@ -58,9 +59,7 @@ func newLesson(t *simulation.T, rows int) *lesson {
 
 func (l *lesson) check(err error) {
 	l.Helper()
-	if err != nil {
-		l.Fatal(err)
-	}
+	must.NoError(l, err)
 }
 
 // loans makes up a table with six numeric features, two categorical ones, and the target.

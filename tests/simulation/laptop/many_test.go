@@ -6,7 +6,6 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,6 +15,7 @@ import (
 
 	"caucus/bench/goal"
 	"caucus/cluster/session"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/tests/simulation"
@@ -97,9 +97,7 @@ func (c *crowd) writeTable(l *laptop.Laptop) {
 		mean, answer := 30+40*float64(i%2), []string{"no", "yes"}[i%2]
 		text = fmt.Appendf(text, "%.1f,%.1f,%s\n", mean+15*random.NormFloat64(), mean+15*random.NormFloat64(), answer)
 	}
-	if err := os.WriteFile(tableOf(l), text, 0o600); err != nil {
-		c.Fatal(err)
-	}
+	must.WriteFile(c, tableOf(l), text)
 }
 
 // grow starts members all at once, and waits until each lists all.

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/tests/simulation"
@@ -117,9 +118,7 @@ func TestTheAlertRulesPassPromtool(t *testing.T) {
 // increase() misses the first event of a counter that was absent before it.
 func TestANewNodeExportsEachSeriesOfTheAlertRules(t *testing.T) {
 	rules, err := os.ReadFile(rulesFolder + "alerts.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	selectors := regexp.MustCompile(`(caucus_\w+)(?:\{(.*?)\})?`).FindAllStringSubmatch(string(rules), -1)
 	if len(selectors) == 0 {
 		t.Fatal("the rules use no metric")

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/tests/simulation"
@@ -37,17 +38,13 @@ func join(t *simulation.T, name string, team []*laptop.Laptop, flags ...string) 
 
 func mustServe(t *simulation.T, l *laptop.Laptop, flags ...string) {
 	t.Helper()
-	if err := l.Serve(flags...); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, l.Serve(flags...))
 }
 
 func membersOf(t *simulation.T, l *laptop.Laptop) api.Members {
 	t.Helper()
 	team, err := l.API().Members(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return team
 }
 
@@ -59,18 +56,14 @@ func askAt(t *simulation.T, l *laptop.Laptop, o api.Options) api.Consensus {
 	t.Helper()
 	o.Wait = "all"
 	answer, err := l.API().Consensus(t.Context(), setosa, o)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return answer
 }
 
 func roundsAt(t *simulation.T, l *laptop.Laptop) []api.Round {
 	t.Helper()
 	rounds, err := l.API().Rounds(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	slices.Reverse(rounds)
 	return rounds
 }

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -15,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 	"caucus/tests/simulation/laptop"
@@ -163,9 +163,7 @@ func TestTheDrainHasALimit(t *testing.T) {
 // startLogging runs a node whose console has only log records, and waits until it is up.
 func startLogging(t *simulation.T, l *laptop.Laptop, flags ...string) {
 	t.Helper()
-	if err := l.ServeUnattended(append(flags, "--log-format", "json")...); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, l.ServeUnattended(append(flags, "--log-format", "json")...))
 }
 
 // logOf fails unless each line of a node's output is a JSON record. It returns "message member" for each.
@@ -241,9 +239,7 @@ func statusWith(l *laptop.Laptop, token, request string) int {
 func TestTheMetricsTokenOpensOnlyMetrics(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		file := filepath.Join(t.TempDir(), "token")
-		if err := os.WriteFile(file, []byte("the-token-of-all-replicas\n"), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		must.WriteFile(t, file, "the-token-of-all-replicas\n")
 		for i, flags := range [][]string{nil, {"--members-only"}, {"--metrics-token-file", file}} {
 			l := join(t, fmt.Sprint("n", i), nil, flags...)
 			credentials, err := l.API().Credentials(t.Context())
@@ -275,9 +271,7 @@ func TestRotatingThePasswordKeepsTheIdentity(t *testing.T) {
 		stream := ana.OpenEvents()
 		defer stream.Close()
 		now, err := ana.API().RotatePassword(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
+		must.NoError(t, err)
 		if _, err := io.ReadAll(stream); err != nil { // the stream must end by itself
 			t.Error(err)
 		}

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 )
@@ -31,9 +32,7 @@ func TestRemovalKeepsOnlyThoseWhomTheUserWasShown(t *testing.T) {
 			options := api.RemoveOptions{KeepOffline: true, Shown: []api.MemberKey{}}
 			if c.isShown {
 				members, err := ana.API().MembersBeforeRemoving(t.Context(), "cy")
-				if err != nil {
-					t.Fatal(err)
-				}
+				must.NoError(t, err)
 				options.Shown = members.Keepable
 			}
 			if c.isWitnessGone {

@@ -5,13 +5,13 @@ package laptop_test
 import (
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/tests/simulation"
@@ -44,9 +44,7 @@ func newNoisyTeam(t *simulation.T, isRelayed bool, more ...string) (team []*lapt
 		l := laptop.New(t, name)
 		_, table := noise(300, uint64(i))
 		flags := []string{filepath.Join(t.TempDir(), "own.csv"), "--model", "linear", "--name", name}
-		if err := os.WriteFile(flags[0], []byte(table), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		must.WriteFile(t, flags[0], table)
 		if i > 0 {
 			flags = append(flags, "--join", membersOf(t, team[0]).JoinLink)
 		}

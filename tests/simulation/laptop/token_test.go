@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 	"caucus/tests/simulation/laptop"
@@ -45,9 +46,7 @@ func resume(t *simulation.T, nodes ...*laptop.Laptop) {
 func removeKeeping(t *simulation.T, l *laptop.Laptop, name string, wantKept ...string) {
 	t.Helper()
 	reply, err := l.API().RemoveWith(t.Context(), name, api.RemoveOptions{KeepOffline: true})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	if !slices.Equal(reply.Kept, wantKept) {
 		t.Errorf("%s keeps %q, want %q", l.Name, reply.Kept, wantKept)
 	}

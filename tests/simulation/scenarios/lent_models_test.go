@@ -4,7 +4,6 @@ package scenarios
 
 import (
 	"bytes"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -13,6 +12,7 @@ import (
 
 	"caucus/cluster/state"
 	stored "caucus/cmd/caucus/settings"
+	"caucus/internal/must"
 	"caucus/node/api"
 	"caucus/node/vote"
 	"caucus/tests/simulation/laptop"
@@ -28,9 +28,7 @@ func (s *scenario) export(p *person, words []string) {
 		s.broken("a copy is saved or refused against the settings", "%s: %v", p.Name, err)
 	}
 	if err == nil && p.hasTable() {
-		if err := os.WriteFile(p.mailPath(), exported.File, 0o600); err != nil {
-			s.t.Fatal(err)
-		}
+		must.WriteFile(s.t, p.mailPath(), exported.File)
 		for _, other := range s.running() {
 			if other.settings["with"] == p.Name {
 				other.hasNewMail = true
@@ -69,9 +67,7 @@ func (p *person) isTeammate(m api.Member) bool {
 
 // askedPath returns a file with the row that a calm asks about.
 func (s *scenario) askedPath(p *person) string {
-	if err := os.WriteFile(p.path("asked"), []byte("size,age,colour,ward\n48,44,red,\n50,30,blue,\n"), 0o600); err != nil {
-		s.t.Fatal(err)
-	}
+	must.WriteFile(s.t, p.path("asked"), "size,age,colour,ward\n48,44,red,\n50,30,blue,\n")
 	return p.path("asked")
 }
 

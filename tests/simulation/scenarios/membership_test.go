@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"caucus/cluster/session"
+	"caucus/internal/must"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 )
@@ -107,9 +108,7 @@ func (s *scenario) writeToken(p *person, _ []string) {
 	if token == "" {
 		return
 	}
-	if err := os.WriteFile(s.tokenFile(), []byte(token), 0o600); err != nil {
-		s.t.Fatal(err)
-	}
+	must.WriteFile(s.t, s.tokenFile(), token)
 }
 
 // resume starts a node without flags. A pending join must go on.

@@ -5,7 +5,6 @@ package scenarios
 import (
 	"fmt"
 	"net/http"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -13,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 	"caucus/tests/simulation/laptop"
@@ -80,9 +80,7 @@ func (p *planted) begin(seed string) {
 		mate := p.person(name)
 		theirs := drawTable(random, personColumn, name, 200)
 		p.write(mate.path("own"), theirs.csv(theirs.rows, false))
-		if err := mate.Serve(mate.path("own"), "--name", name, "--model=linear", "--labels-from=members", "--person=none"); err != nil {
-			p.t.Fatal(err)
-		}
+		must.NoError(p.t, mate.Serve(mate.path("own"), "--name", name, "--model=linear", "--labels-from=members", "--person=none"))
 		p.members(mate)
 	}
 }
@@ -90,9 +88,7 @@ func (p *planted) begin(seed string) {
 func (p *planted) configPath() string { return filepath.Join(p.ana.folder, "node.yaml") }
 
 func (p *planted) write(path, text string) {
-	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-		p.t.Fatal(err)
-	}
+	must.WriteFile(p.t, path, text)
 }
 
 // settingsIn returns the settings of a step, with links for names.

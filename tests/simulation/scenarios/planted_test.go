@@ -15,6 +15,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/node/api"
 )
 
@@ -165,9 +166,7 @@ func (p *planted) repliesToGuest(host *person) string {
 		{"GET /card"}, {"GET /openapi.json"}, {"POST /predict", far}, {"POST /consensus", far}, {"POST /consensus", usual},
 	} {
 		_, reply, err := host.Send(request[0], strings.NewReader(request[1]), "Authorization", "")
-		if err != nil {
-			p.t.Fatal(err)
-		}
+		must.NoError(p.t, err)
 		replies.WriteString(reply)
 	}
 	return replies.String()

@@ -16,6 +16,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"caucus/internal/must"
 )
 
 var (
@@ -29,9 +31,7 @@ var (
 // TestInput plays the scenario on standard input.
 func TestInput(t *testing.T) {
 	text, err := io.ReadAll(os.Stdin)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	play(t, string(text))
 }
 

@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"caucus/cluster/state"
+	"caucus/internal/must"
 	"caucus/node/api"
 	"caucus/tests/simulation/laptop"
 )
@@ -428,9 +429,7 @@ func (s *scenario) tighten(p *person, _ []string) {
 		return
 	}
 	edited := strings.ReplaceAll(s.csv(p, s.file(p, name).rows), ",blue,", ","+category+",")
-	if err := os.WriteFile(p.path(name), []byte(edited), 0o600); err != nil {
-		s.t.Fatal(err)
-	}
+	must.WriteFile(s.t, p.path(name), edited)
 	defer s.save(p, name)
 	s.click(p, []string{"members-only=true"})
 	if _, card, _ := p.Send("GET /card", nil); strings.Contains(card, category) {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"caucus/cluster/state"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/api"
 	"caucus/tests/simulation"
@@ -110,9 +111,7 @@ func number(s *scenario, word string) (n int) {
 
 func duration(s *scenario, word string) time.Duration {
 	d, err := time.ParseDuration(word)
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	must.NoError(s.t, err)
 	return d
 }
 

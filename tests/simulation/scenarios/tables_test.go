@@ -7,10 +7,11 @@ import (
 	"fmt"
 	"hash/fnv"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"caucus/internal/must"
 )
 
 // A layout says what the tables of a scenario look like.
@@ -116,9 +117,7 @@ func (s *scenario) file(p *person, name string) *table {
 func (p *person) path(name string) string { return filepath.Join(p.folder, name+".csv") }
 
 func (s *scenario) save(p *person, name string) {
-	if err := os.WriteFile(p.path(name), []byte(s.csv(p, s.file(p, name).rows)), 0o600); err != nil {
-		s.t.Fatal(err)
-	}
+	must.WriteFile(s.t, p.path(name), s.csv(p, s.file(p, name).rows))
 }
 
 func (s *scenario) csv(p *person, rows []row) string {

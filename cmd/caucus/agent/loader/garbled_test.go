@@ -3,20 +3,18 @@ package loader
 import (
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"caucus/cmd/caucus/terminal"
+	"caucus/internal/must"
 )
 
 func TestDropSavedUnderAGarbledNameDoesNotLapse(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "table.csv")
 	text := "ciąża,пол,имя,y\n" + strings.Repeat("4,3,5,no\n6,2,7,yes\n", 20)
-	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, path, text)
 	for drop, want := range map[string]string{
 		"ci¹¿a":       "dropped ciąża under",
 		"ïîë":         "dropped пол under",

@@ -2,10 +2,10 @@ package submission
 
 import (
 	"fmt"
-	"os"
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/tablefile"
 	"caucus/node/note"
@@ -17,13 +17,9 @@ import (
 func answerLike(t *testing.T, sampleText, fileText string, labels []string) string {
 	t.Chdir(t.TempDir())
 	lines := strings.NewReplacer(" ", "\n", "~", " ")
-	if err := os.WriteFile("s.csv", []byte(lines.Replace(sampleText)), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, "s.csv", lines.Replace(sampleText))
 	s, err := ReadSample("s.csv")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	var out strings.Builder
 	w := NewWriter(s, false, func(notes ...note.Note) {
 		for _, n := range notes {
@@ -46,9 +42,7 @@ func answerLike(t *testing.T, sampleText, fileText string, labels []string) stri
 	if err := w.Plan(s.input.names, labels); err != nil {
 		return err.Error()
 	}
-	if err := w.Write(&out, rows, true); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, w.Write(&out, rows, true))
 	w.Check()
 	return strings.ReplaceAll(out.String(), "\n", " ")
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"caucus/cluster/state"
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/addon/hiddentest/split"
 )
@@ -36,13 +37,9 @@ func checkFields(t *testing.T, fields []storedField) {
 func TestStoredVotesKeepTheirFields(t *testing.T) {
 	const ana = "evck4caz4nbr2a2kixq5ue52s5otjm4a" // the student who has lent her model
 	root := t.TempDir()
-	if err := os.CopyFS(filepath.Join(root, "teacher"), os.DirFS(filepath.Join(storedNodes, "teacher"))); err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, os.CopyFS(filepath.Join(root, "teacher"), os.DirFS(filepath.Join(storedNodes, "teacher"))))
 	folder, err := state.OpenFolder(root, "teacher")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	defer folder.Close()
 	saved, err := split.Peek(folder)
 	if err != nil || len(saved.Tables) != 1 || len(saved.Tests) != 1 {

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 	"caucus/ml/table"
 	"caucus/node/addon/hiddentest/split"
@@ -97,7 +98,7 @@ func playEdits(t *testing.T, shape shape, seed uint64, asked map[string]int) {
 		file, idOf := shape.write(now)
 		before, _ := json.Marshal(k.state)
 		outcome, err := split.Change(k.state, k.settings(file, "", byStatus))
-		check(t, err)
+		must.NoError(t, err)
 		if after, _ := json.Marshal(k.state); !bytes.Equal(before, after) {
 			t.Fatalf("seed %d, %v: the old state has changed", seed, steps)
 		}
@@ -255,7 +256,7 @@ func TestHandedOutRowsAreRejectedAsTestSet(t *testing.T) {
 		k := &keeper{t: t}
 		file, _ := shape.write(loans(0, 400))
 		first, err := split.Change(k.state, k.settings(file, "", byStatus))
-		check(t, err)
+		must.NoError(t, err)
 		test := strings.Join(strings.SplitAfter(string(first.Offered.CSV), "\n")[:101], "")
 		if _, err := split.Change(first.State, k.settings(file, test, byStatus)); err != nil {
 			t.Errorf("%s: nobody has taken the table, and yet: %v", name, err)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
 	"caucus/node/addon/hiddentest/split"
@@ -12,9 +13,9 @@ import (
 
 func TestOpenTestReportsSuspiciousTestFiles(t *testing.T) {
 	table, err := dataset.Read(strings.NewReader(text(header, loans(0, 200), usual)), byStatus)
-	check(t, err)
+	must.NoError(t, err)
 	model, err := train.New(t.Context(), table, train.Options{Kind: "bayes"})
-	check(t, err)
+	must.NoError(t, err)
 	answering := func(answer func(loan) string) string {
 		return text(header, loans(500, 100), func(l loan) string { l.status = answer(l); return usual(l) })
 	}

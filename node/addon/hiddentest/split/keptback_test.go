@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/node/addon/hiddentest/split"
 )
 
@@ -14,7 +15,7 @@ import (
 func (k *keeper) question(table string) split.ConfirmationError {
 	k.t.Helper()
 	outcome, err := split.Change(k.state, k.settings(table, "", byStatus))
-	check(k.t, err)
+	must.NoError(k.t, err)
 	if q := outcome.Impact.Confirmation(); q != nil {
 		return *q
 	}

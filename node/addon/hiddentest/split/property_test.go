@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/rowmatch"
 	"caucus/node/addon/hiddentest/split"
 )
@@ -48,7 +49,7 @@ func restartWithEdits(t *testing.T, seed uint64, counts *tally) {
 		s := last.clone()
 		edits := s.edit()
 		outcome, err := split.Change(k.state, k.settings(s.csv(), "", byStatus))
-		check(t, err)
+		must.NoError(t, err)
 		isAsked := outcome.Impact.Confirmation() != nil
 		leaked := truth.leaked(s, outcome.Offered)
 		counts.all++

@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 	"caucus/node/addon/hiddentest/split"
 )
@@ -66,13 +66,13 @@ type keeper struct {
 func (k *keeper) settings(table, test string, o dataset.Options) split.Settings {
 	k.t.Helper()
 	whole, err := dataset.Read(strings.NewReader(table), o)
-	check(k.t, err)
+	must.NoError(k.t, err)
 	testPath := ""
 	if test != "" {
 		testPath = write(k.t, "test.csv", test)
 	}
 	source, err := split.ReadSource(write(k.t, "loans.csv", table), "", whole, testPath)
-	check(k.t, err)
+	must.NoError(k.t, err)
 	return split.Settings{Source: source, HandOutTyped: true}
 }
 
@@ -80,7 +80,7 @@ func (k *keeper) settings(table, test string, o dataset.Options) split.Settings 
 func (k *keeper) take(w split.Settings) split.Outcome {
 	k.t.Helper()
 	o, err := split.Change(k.state, w)
-	check(k.t, err)
+	must.NoError(k.t, err)
 	k.state = o.State
 	k.state.Sent = k.state.Offers
 	return o
@@ -88,15 +88,8 @@ func (k *keeper) take(w split.Settings) split.Outcome {
 
 func write(t *testing.T, name, text string) string {
 	path := filepath.Join(t.TempDir(), name)
-	check(t, os.WriteFile(path, []byte(text), 0o600))
+	must.WriteFile(t, path, text)
 	return path
-}
-
-func check(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }
 
 // firstHandOut begins a contest.
@@ -263,7 +256,7 @@ func TestHandedOutTableIsPlainCSVWithoutDroppedColumns(t *testing.T) {
 		return strings.ReplaceAll(fmt.Sprintf("%d;s%d;%.2f;%s;%s", l.id, l.age, l.amount, l.job, l.status), ".", ",")
 	}) + "100;s1;1,5;cook;\n"
 	out, err := firstHandOut(t, file, "", dataset.Options{Drop: []string{"Secret"}})
-	check(t, err)
+	must.NoError(t, err)
 	lines := strings.Split(strings.TrimSpace(string(out.CSV)), "\n")
 	if lines[0] != "id,amount,job,Status" || len(lines) != 71 || out.Target != "Status" || out.As != dataset.Classification {
 		t.Fatalf("%d lines below %s, to predict %s as %s", len(lines)-1, lines[0], out.Target, out.As)
@@ -385,7 +378,7 @@ func TestIDDecidesWhichDuplicateRowIsWithheld(t *testing.T) {
 	everyFifth := slices.DeleteFunc(slices.Clone(rows), func(l loan) bool { return l.id%5 != 0 })
 	for name, test := range map[string][]loan{"every fifth": everyFifth, "the last": rows[320:]} {
 		out, err := firstHandOut(t, text(header, rows, line), text(header, test, line), dataset.Options{})
-		check(t, err)
+		must.NoError(t, err)
 		hasLeft := func(l loan) bool { return strings.Contains(string(out.CSV), "\n"+line(l)+"\n") }
 		if i := slices.IndexFunc(test, hasLeft); i >= 0 || out.Rows != 320 {
 			t.Errorf("%s: %d rows are handed out, and row %d of the test is among them", name, out.Rows, i)
@@ -398,7 +391,7 @@ func TestDecimalCommasAreReadAsInTheWholeFile(t *testing.T) {
 		return fmt.Sprintf("%d;3,%d%%;2,%d kg;1,%d", l.age, 100+l.id, 100+l.id, 800+l.id)
 	})
 	out, err := firstHandOut(t, file, "", dataset.Options{Label: "price"})
-	check(t, err)
+	must.NoError(t, err)
 	if !regexp.MustCompile(`^km.*\n(\d+,3\.\d+%,2\.\d+ kg,1\.\d+\n)+$`).Match(out.CSV) {
 		t.Errorf("%.200s", out.CSV)
 	}

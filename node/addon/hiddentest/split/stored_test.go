@@ -5,6 +5,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"caucus/internal/must"
 )
 
 // Gob matches fields by name, and silently leaves a renamed one empty. So the next tests check the fields that are set
@@ -31,9 +33,7 @@ func checkFields(t *testing.T, fields []storedField) {
 func storedState(t *testing.T, node string, tests int) State {
 	t.Helper()
 	file, err := os.ReadFile(filepath.Join(storedNodes, node, StateFile))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	s, err := decode(file)
 	if err != nil || len(s.Tables) != 1 || len(s.Tests) != tests {
 		t.Fatalf("%s has %d tables and %d tests: %v", node, len(s.Tables), len(s.Tests), err)

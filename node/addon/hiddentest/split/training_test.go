@@ -2,11 +2,11 @@ package split_test
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/addon/hiddentest/split"
 )
@@ -32,9 +32,9 @@ func TestHiddenRowsAreFoundInTrainingData(t *testing.T) {
 			{"other rows", write(loans(1000, 400)), false},
 		} {
 			path := filepath.Join(t.TempDir(), "rows.csv")
-			check(t, os.WriteFile(path, []byte(c.file), 0o600))
+			must.WriteFile(t, path, c.file)
 			rows, err := split.ReadTrainingRows(path, "")
-			check(t, err)
+			must.NoError(t, err)
 			if n := outcome.State.CountHidden(rows); (n > 0) != c.want {
 				t.Errorf("%s: %d hidden rows in %s", name, n, c.what)
 			}

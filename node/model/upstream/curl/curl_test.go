@@ -5,11 +5,12 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"unicode/utf8"
+
+	"caucus/internal/must"
 )
 
 func ExampleTemplate_Render() {
@@ -63,9 +64,7 @@ func TestCommandsBecomeRequests(t *testing.T) {
 func mustParse(t testing.TB, command string) *Template {
 	t.Helper()
 	template, err := Parse(command)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return template
 }
 
@@ -110,9 +109,7 @@ func TestErrorsSayWhatIsWrongWithoutQuotingValues(t *testing.T) {
 
 func TestAnIdentityHasNoCredentials(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "request")
-	if err := os.WriteFile(file, []byte("\ufeffcurl h/p -b s=1\r\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must.WriteFile(t, file, "\ufeffcurl h/p -b s=1\r\n")
 	for source, c := range map[string]struct {
 		identity string
 		isSecret bool

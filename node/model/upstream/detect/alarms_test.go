@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/table"
@@ -90,9 +91,7 @@ func above(a, b float64) int {
 func readTable(t *testing.T, csv string) *dataset.Dataset {
 	t.Helper()
 	data, err := dataset.Read(strings.NewReader(csv), dataset.Options{Label: "target", ForApp: true})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	return data
 }
 
@@ -130,9 +129,7 @@ func TestAlarmRates(t *testing.T) {
 				data := readTable(t, randomTable(random, weights, signal, positive))
 				training := readTable(t, randomTable(random, weights, signal, positive))
 				model, err := train.New(t.Context(), training, kinds[i%len(kinds)])
-				if err != nil {
-					t.Fatal(err)
-				}
+				must.NoError(t, err)
 				for name, app := range appsFor(random, model, data.Row(0)) {
 					key := fmt.Sprintf("%-22s signal %.2f, positive %.2f", name, signal, positive)
 					total[key]++

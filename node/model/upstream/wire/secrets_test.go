@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/node/model/upstream/curl"
 )
 
@@ -42,9 +43,7 @@ func TestPastedValuesAreHiddenAndNothingElse(t *testing.T) {
 
 func TestATokenAfterASchemeIsHiddenInAnyHeader(t *testing.T) {
 	request, err := curl.Parse("curl h -H 'X-Auth: Token a1b2c3d4'")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must.NoError(t, err)
 	if got := NewSecrets(request.Secrets()).Redact("bad a1b2c3d4"); got != "bad [key]" {
 		t.Error(got)
 	}
