@@ -39,7 +39,8 @@ func Watch(ctx context.Context, m *machine.Machine, listener net.Addr, given str
 		if before := p.url.Swap(found); before == found || ctx.Err() != nil {
 			return
 		}
-		if changed(); found == "" {
+		changed()
+		if found == "" {
 			log.Warn("the ngrok tunnel is gone")
 		} else {
 			log.Info("found an ngrok tunnel", "url", found)

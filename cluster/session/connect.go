@@ -116,7 +116,8 @@ func (m *Manager) connect(peer identity.ID) error {
 			return err
 		}
 	}
-	if free(); m.connectVia(peer) {
+	free()
+	if m.connectVia(peer) {
 		return nil
 	}
 	return <-direct

@@ -194,7 +194,8 @@ func choose(rows *tablefile.Table, o Options) (*Dataset, error) {
 	if err := f.choosePersons(t, label); err != nil {
 		return nil, err
 	}
-	if f.selectFeatures(t); len(t.Columns) == 0 {
+	f.selectFeatures(t)
+	if len(t.Columns) == 0 {
 		return nil, errors.New("no usable feature is left")
 	}
 	t.scoreColumns()

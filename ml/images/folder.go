@@ -214,7 +214,8 @@ func Each[T any](files []File, progress func(part float64), read func(path strin
 			progress(float64(done) / float64(len(files)))
 		}
 	})
-	if slices.Sort(notes); len(notes) > shown {
+	slices.Sort(notes)
+	if len(notes) > shown {
 		notes = append(notes[:shown], fmt.Sprintf("In total, %d of %d images are skipped.", len(notes), len(files)))
 	}
 	return all, notes

@@ -107,7 +107,8 @@ func withoutQuoted(text string) string {
 	var out strings.Builder
 	for {
 		before, rest, found := strings.Cut(text, `"`)
-		if out.WriteString(before); !found {
+		out.WriteString(before)
+		if !found {
 			return out.String()
 		}
 		if text = rest; before == "" || strings.ContainsAny(before[len(before)-1:], "\n\t ,;|") { // not a mid-cell quote like 17"

@@ -17,7 +17,8 @@ const (
 func (f *folder) savedSettings() (saved map[settings.Key]string, isIntact bool) {
 	text, exists := f.read(settingsFile)
 	saved = map[settings.Key]string{}
-	return saved, exists && yaml.Unmarshal(text, &saved) == nil
+	isIntact = exists && yaml.Unmarshal(text, &saved) == nil
+	return saved, isIntact
 }
 
 // saveSettings replaces foundFile and settingsFile together, as settings.Record.Write does: the first write has both.

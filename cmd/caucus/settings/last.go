@@ -165,7 +165,8 @@ func (l *Last) TeamTargets() (labels []string) {
 		uses[task.Target]++
 		labels = append(labels, task.Target)
 	}
-	if slices.Sort(labels); labels != nil {
+	slices.Sort(labels)
+	if labels != nil {
 		labels = slices.Insert(slices.Compact(labels), 0, l.Task.Target)
 	}
 	slices.SortStableFunc(labels, func(a, b string) int { return uses[b] - uses[a] })

@@ -175,7 +175,8 @@ func (s *Store) SetModels(models []input.Names) {
 		return
 	}
 	s.models = models
-	if s.takeShared(); len(s.shared) > 0 {
+	s.takeShared()
+	if len(s.shared) > 0 {
 		s.announce(s.digest())
 	}
 }

@@ -72,7 +72,8 @@ func Predict(
 		}
 		results := r.CountAll()
 		for row, t := range results {
-			if w.write(r, row, t, part.Cells[row]); text.Len() > maxBytes {
+			w.write(r, row, t, part.Cells[row])
+			if text.Len() > maxBytes {
 				return nil, fmt.Errorf("the response is larger than %d MB: send fewer rows per request", maxBytes>>20)
 			}
 		}

@@ -250,7 +250,8 @@ func Call[T any](l *Laptop, request string, body any) (reply T, err error) {
 		_ = json.Unmarshal([]byte(answer), problem) // if the body is not JSON, problem keeps the raw text
 		return reply, problem
 	}
-	return reply, json.Unmarshal([]byte(answer), &reply)
+	err = json.Unmarshal([]byte(answer), &reply)
+	return reply, err
 }
 
 // A screen records a program's output.
