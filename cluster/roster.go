@@ -110,8 +110,8 @@ func (r *Roster) applyLocked(e membership.Event) membership.Effects {
 	return effects
 }
 
-// setToken changes the token in the folder and in the membership at once, so that nobody sees them differ. The token
-// takes effect even if saving it fails.
+// setToken changes the token in the folder and in the membership at once, so that nobody sees them differ. Readers
+// wait for the disk meanwhile, as those of Folder.Token do. The token takes effect even if saving it fails.
 func (r *Roster) setToken(folder *state.Folder, e membership.TokenSet) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -93,8 +93,9 @@ func readSaved(folder *state.Folder) saved {
 			continue
 		}
 		s.contacts = append(s.contacts, c)
-		if !c.lastSeen().IsZero() {
-			s.state.Members[c.ID] = membership.Member{Name: c.Name, NeverMet: c.NeverMet, Proved: c.Proved, MissedToken: c.Missed}
+		s.state.Members[c.ID] = membership.Member{Name: c.Name, NeverMet: c.NeverMet, Proved: c.Proved, MissedToken: c.Missed}
+		if c.lastSeen().IsZero() { // it is dialled, like a node that gossip has named
+			delete(s.state.Members, c.ID)
 		}
 	}
 	return s
@@ -118,7 +119,8 @@ func MemberURLs(folder *state.Folder) (urls []string) {
 // HasHadToken reports whether token is the current or an earlier token of the team that is saved in folder.
 func HasHadToken(folder *state.Folder, token identity.Token) bool {
 	own, _ := folder.Token()
-	return token == own || readSaved(folder).state.HasHad(token)
+	tags := state.File[[]membership.Tag](tagsFile).LoadOrZero(folder)
+	return membership.State{Token: own, Tags: tags}.HasHad(token)
 }
 
 // IsOutdated reports whether a valid removal has replaced the token of a link, according to a state directory.

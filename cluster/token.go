@@ -76,8 +76,7 @@ func (k *Keeper) commitRemoval(removal membership.Remove) (*newToken, error) {
 	if effects.Token == nil {
 		return nil, effects.Err
 	}
-	rotation := k.roster.Membership().Records().Chain.Head()
-	return &newToken{Token: removal.Next.String(), Rotation: &rotation}, effects.Err
+	return &newToken{Token: removal.Next.String(), Rotation: effects.KeepListed}, effects.Err
 }
 
 // adoptToken switches to a token that is not from a removal, and disconnects from all peers but the given one.

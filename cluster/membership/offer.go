@@ -101,17 +101,21 @@ func (e Offered) follow(t *transition, fork ledger.Fork) {
 func (e Offered) merge(t *transition, fork ledger.Fork) {
 	counted := fork.Counted()
 	status := t.RemovalStatus()
-	switch {
-	case status.IsLockedOut:
-	case !counted.Theirs.Head().Lists(t.Self):
-		t.fallBehind(counted, e.Now)
-	case status.IsBehind, !counted.Ours.Head().Lists(t.Self), t.CheckMayRemove(t.Self) != nil:
-	default:
-		change := t.rotate(e.Key, e.Next, fork.Merged())
-		change.tags = e.Offer.Tags
-		change.removals = t.removalsIn(counted.Theirs, e.Now)
-		t.changeToken(change)
+	if status.IsLockedOut {
+		return
 	}
+	if !counted.Theirs.Head().Lists(t.Self) {
+		t.fallBehind(counted, e.Now)
+		return
+	}
+	mayRotate := !status.IsBehind && t.CheckMayRemove(t.Self) == nil
+	if !mayRotate || !counted.Ours.Head().Lists(t.Self) {
+		return
+	}
+	change := t.rotate(e.Key, e.Next, fork.Merged())
+	change.tags = e.Offer.Tags
+	change.removals = t.removalsIn(counted.Theirs, e.Now)
+	t.changeToken(change)
 }
 
 // fallBehind records that the peer's branch has replaced this node's token.

@@ -22,7 +22,7 @@ type Signer struct {
 }
 
 // Remove is this node's removal of a member. The new token goes to those that have a right to the present one, and are
-// online or kept. Afterwards, the last rotation of State.Records is the one to send them.
+// online or kept. Effects.KeepListed is the rotation to send them.
 type Remove struct {
 	Signer
 	ID   identity.ID
