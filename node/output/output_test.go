@@ -86,7 +86,8 @@ func TestFailedWriteLeavesFileUnchanged(t *testing.T) {
 
 func TestSaveRefusesInputsReadOnlyFilesAndDirectories(t *testing.T) {
 	t.Chdir(t.TempDir())
-	must.NoError(t, os.WriteFile("input", []byte(scores), 0o600), os.WriteFile("read-only", []byte(scores), 0o400), os.Link("input", "hard-link"))
+	must.WriteFile(t, "input", scores)
+	must.NoError(t, os.WriteFile("read-only", []byte(scores), 0o400), os.Link("input", "hard-link"))
 	for _, path := range []string{"./input", "hard-link", "read-only", "."} {
 		out := output.File{Path: path, Kind: output.Scores, Protected: []output.Protected{{Path: "input"}}}
 		_, appendErr := out.Append(0)
@@ -133,7 +134,8 @@ func TestAnEditedLeaderboardIsKept(t *testing.T) {
 				}
 				out := output.File{Path: filepath.Join(t.TempDir(), "s.csv"), Kind: output.Scores}
 				_, err := out.SaveScores([]byte(saved), checksums)
-				must.NoError(t, err, os.WriteFile(out.Path, []byte(c.old), 0o600))
+				must.NoError(t, err)
+				must.WriteFile(t, out.Path, c.old)
 				backup, err := out.SaveScores([]byte(c.next), checksums)
 				if err != nil || (backup != "") != c.isKept {
 					t.Errorf("with checksums in %q: %v, and the backup %q", checksums, err, backup)

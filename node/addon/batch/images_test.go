@@ -1,7 +1,6 @@
 package batch_test
 
 import (
-	"cmp"
 	"os"
 	"path/filepath"
 	"strings"
@@ -16,9 +15,12 @@ import (
 func TestImageListCannotEscapeItsFolder(t *testing.T) {
 	home := t.TempDir()
 	t.Chdir(home)
-	err := cmp.Or(os.MkdirAll("contest/images", 0o700), os.WriteFile("private.jpg", nil, 0o600), os.WriteFile("contest/images/a.jpg", nil, 0o600),
-		os.Symlink("../../private.jpg", "contest/images/link.jpg"), os.Symlink("../..", "contest/images/up"), os.Symlink("a.jpg", "contest/images/b.jpg"))
-	must.NoError(t, err)
+	must.NoError(t, os.MkdirAll("contest/images", 0o700))
+	must.WriteFile(t, "private.jpg", "")
+	must.WriteFile(t, "contest/images/a.jpg", "")
+	must.NoError(t, os.Symlink("../../private.jpg", "contest/images/link.jpg"))
+	must.NoError(t, os.Symlink("../..", "contest/images/up"))
+	must.NoError(t, os.Symlink("a.jpg", "contest/images/b.jpg"))
 	ofPictures := api.Card{Card: ml.Card{Columns: []ml.Column{ml.ImageColumn()}}}
 	for names, isSent := range map[string]bool{
 		"a.jpg b.jpg gone.jpg": true, "contest/images/a.jpg": true, filepath.Join(home, "contest/images/a.jpg"): true,

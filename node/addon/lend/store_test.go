@@ -32,7 +32,8 @@ func TestUnreadableLentModelIsKeptAndCorruptOneDeleted(t *testing.T) {
 	root := t.TempDir()
 	unreadable, damaged := filepath.Join(root, "ana", "lent", "bo"), filepath.Join(root, "ana", "lent", "cy")
 	// An empty folder can be removed like a file, and reading it fails on every system, even for root.
-	must.NoError(t, os.MkdirAll(unreadable, 0o700), os.WriteFile(damaged, []byte("{"), 0o600))
+	must.NoError(t, os.MkdirAll(unreadable, 0o700))
+	must.WriteFile(t, damaged, "{")
 	open(t, root)
 	if left, _ := os.ReadDir(filepath.Dir(damaged)); len(left) != 1 || left[0].Name() != "bo" {
 		t.Errorf("want only the unreadable copy to stay, got %v", left)

@@ -4,7 +4,6 @@ package web_test
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -125,8 +124,7 @@ func TestImageFolderIsPredictedAndEvaluated(t *testing.T) {
 		folder := filepath.Join(t.TempDir(), "sky")
 		for i := range 20 { // more than one question takes
 			path := filepath.Join(folder, []string{"night", "day"}[i/10], fmt.Sprint(i, ".png"))
-			os.MkdirAll(filepath.Dir(path), 0o700)
-			os.WriteFile(path, []byte(shade(t, uint8(lighter+i*5+i/10*120), 40)), 0o600) // an error shows up in Open
+			write(t, path, shade(t, uint8(lighter+i*5+i/10*120), 40))
 		}
 		return folder
 	}

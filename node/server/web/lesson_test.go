@@ -188,7 +188,6 @@ func skies(t *testing.T, name string, count, shift int) string {
 
 func write(t *testing.T, path, content string) string {
 	t.Helper()
-	os.MkdirAll(filepath.Dir(path), 0o700) // an error shows up in the next line
-	must.WriteFile(t, path, content)
-	return path
+	must.NoError(t, os.MkdirAll(filepath.Dir(path), 0o700))
+	return must.WriteFile(t, path, content)
 }

@@ -8,7 +8,6 @@ import (
 	"image"
 	"image/color"
 	"image/png"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -31,8 +30,7 @@ func TestImagePredictionOnPhone(t *testing.T) {
 	folder := t.TempDir()
 	for i := range 20 {
 		path := filepath.Join(folder, []string{"night", "day"}[i/10], fmt.Sprint(i, ".png"))
-		os.MkdirAll(filepath.Dir(path), 0o700)
-		os.WriteFile(path, []byte(shade(t, uint8(i*5+i/10*120), 40)), 0o600) // an error shows up in Open
+		write(t, path, shade(t, uint8(i*5+i/10*120), 40))
 	}
 	table, err := dataset.Open(folder, dataset.Options{})
 	must.NoError(t, err)

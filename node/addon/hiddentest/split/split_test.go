@@ -87,9 +87,7 @@ func (k *keeper) take(w split.Settings) split.Outcome {
 }
 
 func write(t *testing.T, name, text string) string {
-	path := filepath.Join(t.TempDir(), name)
-	must.WriteFile(t, path, text)
-	return path
+	return must.WriteFile(t, filepath.Join(t.TempDir(), name), text)
 }
 
 // firstHandOut begins a contest.
