@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"caucus/ml"
+	"caucus/ml/modeltest"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/tests/simulation"
@@ -112,13 +113,9 @@ func testTeamComparisonSurvivesTeammateOutage(t *simulation.T) {
 	nodes := runAll(t, root, town(t, "ana", 1), bo)
 	reliesOnItself(t, nodes[0])
 	nodes[1].Close()
-	bo.Model = down{bo.Model}
+	bo.Model = modeltest.Before(bo.Model, func(context.Context, []ml.Row) error {
+		return errors.New("the server is down")
+	})
 	run(t, root, bo, nodes[0])
 	reliesOnItself(t, nodes[0])
-}
-
-type down struct{ ml.Model }
-
-func (down) Predict(context.Context, []ml.Row) ([]ml.Prediction, error) {
-	return nil, errors.New("the server is down")
 }

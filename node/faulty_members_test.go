@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"caucus/ml"
+	"caucus/ml/modeltest"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/tests/simulation"
@@ -197,20 +198,17 @@ func TestAnAppLosesAndRegainsItsWeightWithOneLabel(t *testing.T) {
 	})
 }
 
-// classOnly is an app without probabilities.
-type classOnly struct{ ml.Model }
-
-func (m classOnly) Card() ml.Card {
-	card := m.Model.Card()
-	return ml.Card{Kind: "flask", Target: card.Target, Labels: card.Labels, Columns: card.Columns}
-}
-
-func (m classOnly) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
-	predictions, err := m.Model.Predict(ctx, rows)
-	for i := range predictions {
-		predictions[i].Probabilities = nil
-	}
-	return predictions, err
+// classOnly returns m as an app without probabilities.
+func classOnly(m ml.Model) ml.Model {
+	full := m.Card()
+	card := ml.Card{Kind: "flask", Target: full.Target, Labels: full.Labels, Columns: full.Columns}
+	return modeltest.Fake(card, func(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+		predictions, err := m.Predict(ctx, rows)
+		for i := range predictions {
+			predictions[i].Probabilities = nil
+		}
+		return predictions, err
+	})
 }
 
 func TestAppsWithOneTableHaveEqualWeights(t *testing.T) {
@@ -218,7 +216,7 @@ func TestAppsWithOneTableHaveEqualWeights(t *testing.T) {
 		var apps []node.Config
 		for _, name := range []string{"ana", "bo", "cy"} {
 			c := noisyClinic(t, name, 400)
-			c.Model = classOnly{clinic(t, name, 80).Model}
+			c.Model = classOnly(clinic(t, name, 80).Model)
 			apps = append(apps, c)
 		}
 		root := t.TempDir()

@@ -14,6 +14,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
+	"caucus/ml/modeltest"
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
@@ -108,19 +109,6 @@ func testLentModelsVoteWhileOwnersAreOffline(t *simulation.T) {
 	}
 }
 
-// counted counts how often a model is asked about one flower.
-type counted struct {
-	ml.Model
-	asked *atomic.Int32
-}
-
-func (m counted) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
-	if rows[0][0] == ml.Number(5.123) {
-		m.asked.Add(1)
-	}
-	return m.Model.Predict(ctx, rows)
-}
-
 func TestLocalInferenceSendsNoInputRow(t *testing.T) {
 	simulation.Run(t, testLocalInferenceSendsNoInputRow)
 }
@@ -131,7 +119,13 @@ func testLocalInferenceSendsNoInputRow(t *simulation.T) {
 	startLender(t, root, "bo", "svm", flowers(t, 1), ana)
 	knn, err := train.New(t.Context(), dataset.Iris(), train.Options{Kind: "knn"})
 	must.NoError(t, err)
-	cy := counted{knn, new(atomic.Int32)}
+	var asked atomic.Int32 // about the row below
+	cy := modeltest.Before(knn, func(_ context.Context, rows []ml.Row) error {
+		if rows[0][0] == ml.Number(5.123) {
+			asked.Add(1)
+		}
+		return nil
+	})
 	other := start(t, root, "cy", cy, ana)
 	eventually(t, "1 copies, measured 4 times", lentModels(t, ana))
 
@@ -142,8 +136,8 @@ func testLocalInferenceSendsNoInputRow(t *simulation.T) {
 	if want := "2 of 3 predict setosa; cy was not queried (bo voted through its model, lent today)"; c.Summary != want {
 		t.Errorf("got %s, want %s", c.Summary, want)
 	}
-	if rounds := get(other, "/rounds", nodetest.Password(other.Node)); cy.asked.Load() != 0 || strings.Contains(rounds, "setosa") {
-		t.Errorf("cy was asked %d times, and heard %s", cy.asked.Load(), rounds)
+	if rounds := get(other, "/rounds", nodetest.Password(other.Node)); asked.Load() != 0 || strings.Contains(rounds, "setosa") {
+		t.Errorf("cy was asked %d times, and heard %s", asked.Load(), rounds)
 	}
 }
 

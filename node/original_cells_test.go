@@ -1,7 +1,6 @@
 package node_test
 
 import (
-	"context"
 	"fmt"
 	"strings"
 	"sync"
@@ -11,35 +10,32 @@ import (
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
+	"caucus/ml/modeltest"
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 )
 
-// cellRecorder is an external model that records the original cells of its rows.
-type cellRecorder struct{ rows sync.Map }
-
-func (*cellRecorder) Card() ml.Card {
+// cellRecorder returns an external model that stores the original cells of its rows as keys of seen.
+func cellRecorder(seen *sync.Map) ml.Model {
 	columns := []ml.Column{{Name: "plan", Text: true}, {Name: "zip", Text: true}}
-	return ml.Card{Kind: "app", Target: "kind", Labels: []string{"a", "b"}, Columns: columns}
-}
-
-func (r *cellRecorder) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error) {
-	for _, row := range rows {
-		r.rows.Store(row[0].Original()+"|"+row[1].Original(), true)
-	}
-	return make([]ml.Prediction, len(rows)), nil
+	card := ml.Card{Kind: "app", Target: "kind", Labels: []string{"a", "b"}, Columns: columns}
+	return modeltest.Fake(card, modeltest.PerRow(func(row ml.Row) ml.Prediction {
+		seen.Store(row[0].Original()+"|"+row[1].Original(), true)
+		return ml.Prediction{}
+	}))
 }
 
 func TestATeammateGetsOriginalCells(t *testing.T) { simulation.Run(t, testATeammateGetsOriginalCells) }
 
 func testATeammateGetsOriginalCells(t *simulation.T) {
-	root, model := t.TempDir(), &cellRecorder{}
+	root := t.TempDir()
+	var seen sync.Map
 	received := func(row string) {
 		t.Helper()
 		eventually(t, row+" true", func() string {
-			_, ok := model.rows.Load(row)
+			_, ok := seen.Load(row)
 			return fmt.Sprint(row, " ", ok)
 		})
 	}
@@ -47,7 +43,7 @@ func testATeammateGetsOriginalCells(t *simulation.T) {
 	file := header + strings.Repeat("01000, pro,a\n01009,basic,b\n", 30)
 	table := must.Value(dataset.Read(strings.NewReader(file), dataset.Options{}))
 	own := must.Value(train.New(t.Context(), table, train.Options{Kind: "knn"}))
-	app := start(t, root, "app", model)
+	app := start(t, root, "app", cellRecorder(&seen))
 	ana := run(t, root, node.Config{Name: "ana", Model: own, Groups: centroids.FromDataset(table, 0, own.Card())}, app)
 
 	reply(t, ana, "zip=01001&plan=%20pro")

@@ -2,7 +2,6 @@ package node_test
 
 import (
 	"cmp"
-	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -15,6 +14,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
+	"caucus/ml/modeltest"
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
@@ -161,21 +161,12 @@ func post(n *running, path, body string) string {
 	return string(reply)
 }
 
-// meanPrice is an external model that always predicts one price. Its card has its errors on its own table.
-type meanPrice struct{ card ml.Card }
-
-func (m meanPrice) Card() ml.Card { return m.card }
-
-func (meanPrice) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error) {
-	return slices.Repeat([]ml.Prediction{{Number: 185_000}}, len(rows)), nil
-}
-
 func TestPoorModelDoesNotGetSurrogatesInterval(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		c := town(t, "ana", 1)
 		card := ml.Card{Kind: "onnx", Target: "price", Columns: c.Table.Columns, Number: c.Table.NumberCard()}
-		card.Number.Most = 90_000
-		c.Model = meanPrice{card}
+		card.Number.Most = 90_000 // its error on its own table
+		c.Model = modeltest.Fake(card, modeltest.Always(ml.Prediction{Number: 185_000}))
 		ana := run(t, t.TempDir(), c)
 		settledWeights(t, ana)
 		var got api.Consensus

@@ -10,6 +10,7 @@ import (
 
 	"caucus/internal/must"
 	"caucus/ml"
+	"caucus/ml/modeltest"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 )
@@ -49,25 +50,20 @@ func testExplanationIgnoresRowLimitedMembers(t *simulation.T) {
 	}
 }
 
-// once is a model whose server is down for the first question.
-type once struct {
-	always
-	asked *int
-}
-
-func (m once) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
-	if *m.asked++; *m.asked == 1 {
-		return nil, errors.New("the server is down")
-	}
-	return m.always.Predict(ctx, rows)
-}
-
 func TestBatchReportsMemberThatFailedPartway(t *testing.T) {
 	simulation.Run(t, testBatchReportsMemberThatFailedPartway)
 }
 
 func testBatchReportsMemberThatFailedPartway(t *simulation.T) {
-	ana := start(t, t.TempDir(), "ana", once{passengers(1, "Age"), new(int)})
+	calls := 0
+	failsOnce := modeltest.Before(passengers(1, "Age"), func(context.Context, []ml.Row) error {
+		calls++
+		if calls == 1 {
+			return errors.New("the server is down")
+		}
+		return nil
+	})
+	ana := start(t, t.TempDir(), "ana", failsOnce)
 	table, err := clientOf(ana).PredictTable(t.Context(), api.Table{CSV: "Age\n" + strings.Repeat("30\n", 5010)})
 	must.NoError(t, err)
 	if got := fmt.Sprint(table.Votes[0].Outcome, ": ", table.Votes[0].Reason); got != "abstain: the server is down" {

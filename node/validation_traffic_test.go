@@ -12,6 +12,7 @@ import (
 	"caucus/cluster/state"
 	"caucus/internal/must"
 	"caucus/ml"
+	"caucus/ml/modeltest"
 	"caucus/node"
 	"caucus/node/nodetest"
 	"caucus/node/team"
@@ -49,7 +50,13 @@ func spyOn(t *simulation.T, root string, n *running, bo node.Config, card team.C
 	must.NoError(t, err)
 	t.Cleanup(func() { c.Close() })
 	heard := make(chan string, 1000)
-	spy := team.New(c, folder, log, noting{bo.Model, heard}, card)
+	noting := modeltest.Before(bo.Model, func(_ context.Context, rows []ml.Row) error {
+		for _, row := range rows {
+			heard <- fmt.Sprint(row)
+		}
+		return nil
+	})
+	spy := team.New(c, folder, log, noting, card)
 	t.Cleanup(func() { spy.Close() })
 	for _, topic := range []string{"labels", "copy", "held-out"} { // all others that carry something
 		c.Handle(cluster.Topic{Name: topic}, func(_ context.Context, _ identity.ID, body []byte) ([]byte, error) {
@@ -61,16 +68,4 @@ func spyOn(t *simulation.T, root string, n *running, bo node.Config, card team.C
 	must.NoError(t, cmp.Or(c.Start(t.Context()), c.Joiner.Join(t.Context(), link)))
 	spy.AwaitCards(t.Context())
 	return spy, heard
-}
-
-type noting struct {
-	ml.Model
-	heard chan<- string
-}
-
-func (m noting) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
-	for _, row := range rows {
-		m.heard <- fmt.Sprint(row)
-	}
-	return m.Model.Predict(ctx, rows)
 }

@@ -1,4 +1,4 @@
-// Package modeltest checks that a model keeps the contract of [ml.Model].
+// Package modeltest checks that a model keeps the contract of [ml.Model], and provides a fake model for other tests.
 package modeltest
 
 import (

@@ -1,7 +1,6 @@
 package consensus_test
 
 import (
-	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -10,26 +9,19 @@ import (
 	"caucus/cluster/identity"
 	"caucus/internal/must"
 	"caucus/ml"
+	"caucus/ml/modeltest"
 	"caucus/node/api"
 	"caucus/node/consensus"
 	"caucus/node/input"
 	"caucus/node/team"
 )
 
-// app is a model without a table. Its card lists the regions, and has only the name of sex.
-type app struct{ kind string }
-
-func (a app) Card() ml.Card {
+// appAlone returns a team of one model without a table. Its card lists the regions, and has only the name of sex.
+func appAlone(kind string) *team.View {
 	columns := []ml.Column{{Name: "region", Text: true, Values: []string{"EU", "AS"}, Tells: 80}, {Name: "sex"}}
-	return ml.Card{Kind: a.kind, Target: "answer", Labels: []string{"no", "yes"}, Columns: columns}
-}
-
-func (app) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error) {
-	return make([]ml.Prediction, len(rows)), nil
-}
-
-func (a app) alone() *team.View {
-	card := team.NewProfile(team.Card{Card: a.Card()}, 0, a)
+	appCard := ml.Card{Kind: kind, Target: "answer", Labels: []string{"no", "yes"}, Columns: columns}
+	app := modeltest.Fake(appCard, modeltest.Always(ml.Prediction{}))
+	card := team.NewProfile(team.Card{Card: appCard}, 0, app)
 	self := cluster.Member{ID: "a", Name: "ana", Online: true}
 	return team.Build(team.Facts{Self: self, Cards: map[identity.ID]*team.Profile{"a": card}})
 }
@@ -44,7 +36,7 @@ func TestServerFeatureWithNACategoryIsNotReportedMissing(t *testing.T) {
 		{"flask", "Mars", true, 1},
 		{"onnx", "NA", true, 2},
 	} {
-		v := app{c.kind}.alone()
+		v := appAlone(c.kind)
 		rows := input.Rows{Names: v.Self.Names, Values: []ml.Row{{ml.ParseCell(c.region), ml.ParseCell("female")}}}
 		got := replyTo(t, consensus.Ask(t.Context(), v, rows, consensus.Options{}))
 		if slices.Contains(got.Votes[0].Lacks, "region") != c.lacks || len(got.Notes) != c.notes {
@@ -54,7 +46,7 @@ func TestServerFeatureWithNACategoryIsNotReportedMissing(t *testing.T) {
 }
 
 func TestNoteSaysNAMarkersReachServerAsMissingValues(t *testing.T) {
-	v := app{"flask"}.alone()
+	v := appAlone("flask")
 	for csv, want := range map[string]string{
 		"region,sex\nNA,female\nEU,?\n": "cells such as NA in region and sex go to ana as missing values",
 		"region,sex\n,1\nEU,NA\n":       "", // an empty cell, and a marker among numbers

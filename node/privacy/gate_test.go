@@ -50,7 +50,7 @@ func TestGateGuardsTrainingRows(t *testing.T) {
 		simulation.RunCase(t, name, func(t *simulation.T) {
 			ana := lab(t, "ana", patients(1, 60))
 			if c.forwards {
-				ana.Model = elsewhere{ana.Model, t}
+				ana.Model = elsewhere(t, ana.Model)
 			}
 			bo := newWitness(t, start(t, ana))
 			time.Sleep(time.Minute) // until ana's last card is here

@@ -16,6 +16,7 @@ import (
 	"caucus/cluster/state"
 	"caucus/internal/must"
 	"caucus/ml"
+	"caucus/ml/modeltest"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/model/lent"
@@ -244,21 +245,14 @@ func testLocalInferenceSendsNoInputOrLabelledRow(t *simulation.T) {
 	}
 }
 
-// elsewhere is a model on another host.
-type elsewhere struct {
-	ml.Model
-	t *simulation.T
-}
-
-func (e elsewhere) Card() ml.Card {
-	card := e.Model.Card()
+// elsewhere returns m as a model on another host, which must get no secret.
+func elsewhere(t *simulation.T, m ml.Model) ml.Model {
+	card := m.Card()
 	card.Asks = "models.example"
-	return card
-}
-
-func (e elsewhere) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
-	lacks(e.t, fmt.Sprint(rows), secrets)
-	return e.Model.Predict(ctx, rows)
+	return modeltest.Fake(card, func(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+		lacks(t, fmt.Sprint(rows), secrets)
+		return m.Predict(ctx, rows)
+	})
 }
 
 func TestLocalInferenceBlocksRemoteModelOnEveryRoute(t *testing.T) {
@@ -268,7 +262,7 @@ func TestLocalInferenceBlocksRemoteModelOnEveryRoute(t *testing.T) {
 func testLocalInferenceBlocksRemoteModelOnEveryRoute(t *simulation.T) {
 	for _, here := range []string{"?here=true", ""} {
 		config := lab(t, "ana", patients(1, 60))
-		config.Model, config.Here = elsewhere{config.Model, t}, here == ""
+		config.Model, config.Here = elsewhere(t, config.Model), here == ""
 		ana := start(t, config)
 		members, err := ana.owner.Members(t.Context())
 		must.NoError(t, err)

@@ -154,7 +154,7 @@ func testPrivacyReportBeginsWithFiveLineSummary(t *simulation.T) {
 	config = keeping(t, lending(t, config), header+patients(5, 30))
 	config.Tunnel = "srv.us"
 	has(t, short(), "The 30 rows of your hidden test go", "members get a copy", "Everybody on the Internet", "sees the leaderboard")
-	config.Here, config.MembersOnly, config.Model = true, true, elsewhere{config.Model, t}
+	config.Here, config.MembersOnly, config.Model = true, true, elsewhere(t, config.Model)
 	has(t, short(), "Members get no input", "votes on goes to models.example", "Nobody else gets anything")
 	lacks(t, short(), "hidden test|board")
 	has(t, whole(), "? --members-only, --here, --lend")
@@ -168,7 +168,7 @@ func TestPrivacyReportCountsRowsSentToRemoteModel(t *testing.T) {
 func testPrivacyReportCountsRowsSentToRemoteModel(t *simulation.T) {
 	config := lab(t, "relay", patients(1, 60))
 	near := start(t, config)
-	config.Model, config.StateRoot = elsewhere{config.Model, t}, t.TempDir()
+	config.Model, config.StateRoot = elsewhere(t, config.Model), t.TempDir()
 	far := start(t, config)
 	for server, want := range map[string]int{near.URL(): 0, far.URL(): 3} {
 		model, err := upstream.Open(t.Context(), server, upstream.Options{Machine: t.Local.Machine})

@@ -25,7 +25,7 @@ func newTeam(t *simulation.T) *team.Team {
 	c, err := cluster.New(cluster.Config{Machine: t.Local.Machine, Folder: folder, Local: noURL, Public: noURL, Log: log})
 	must.NoError(t, err)
 	t.Cleanup(func() { c.Close() })
-	alone := team.New(c, folder, log, survival{}, team.Card{})
+	alone := team.New(c, folder, log, survival(), team.Card{})
 	t.Cleanup(func() { alone.Close() })
 	return alone
 }

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"caucus/ml"
+	"caucus/ml/modeltest"
 	"caucus/node"
 	"caucus/node/addon/batch"
 	"caucus/node/api"
@@ -183,24 +184,18 @@ func TestOnlyTheOwnerUploadsOtherFormatsAndSizes(t *testing.T) {
 	})
 }
 
-// counting is survival, but it counts its rows, and takes ten seconds for a chunk.
-type counting struct {
-	survival
-	rows *atomic.Int64
-}
-
-func (m counting) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
-	m.rows.Add(int64(len(rows)))
-	if len(rows) >= 5000 {
-		time.Sleep(10 * time.Second)
-	}
-	return m.survival.Predict(ctx, rows)
-}
-
+// startCounting starts a node with survival. It counts its rows, and takes ten seconds for a chunk.
 func startCounting(t *simulation.T, name string, team ...*node.Node) (*node.Node, *atomic.Int64) {
-	model := counting{rows: new(atomic.Int64)}
+	count := new(atomic.Int64)
+	model := modeltest.Before(survival(), func(_ context.Context, rows []ml.Row) error {
+		count.Add(int64(len(rows)))
+		if len(rows) >= 5000 {
+			time.Sleep(10 * time.Second)
+		}
+		return nil
+	})
 	c := node.Config{Name: name, Model: model, Machine: t.Local.Machine}
-	return nodetest.Launch(t, c, team...), model.rows
+	return nodetest.Launch(t, c, team...), count
 }
 
 func TestSmallFileGetsATurnBetweenTheChunksOfALargeOne(t *testing.T) {

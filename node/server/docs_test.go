@@ -20,7 +20,7 @@ import (
 // The examples at /docs work as they are.
 func TestDocsCanBeTried(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
-	n := nodetest.Start(t, node.Config{Model: survival{}})
+	n := nodetest.Start(t, node.Config{Model: survival()})
 	ctx, cancel := headless.StartChromium(t)
 	defer cancel()
 	ctx, cancel = chromedp.NewContext(ctx)

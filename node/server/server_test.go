@@ -1,7 +1,6 @@
 package server_test
 
 import (
-	"context"
 	"encoding/json"
 	"io"
 	"net/http"
@@ -13,6 +12,7 @@ import (
 	"caucus/cluster/identity"
 	"caucus/internal/must"
 	"caucus/ml"
+	"caucus/ml/modeltest"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/nodetest"
@@ -20,32 +20,25 @@ import (
 )
 
 // survival says yes to everybody who is older than 50. It abstains where it does not know the age.
-type survival struct{}
-
-func (survival) Card() ml.Card {
-	return ml.Card{Kind: "test", Target: "Survived", Labels: []string{"no", "yes"}, Columns: []ml.Column{
+func survival() ml.Model {
+	card := ml.Card{Kind: "test", Target: "Survived", Labels: []string{"no", "yes"}, Columns: []ml.Column{
 		{Name: "Age", Min: 1, Max: 80, Typical: 29}, {Name: "method", Text: true, Values: []string{"air", "sea"}},
 	}}
-}
-
-func (survival) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error) {
-	out := make([]ml.Prediction, len(rows))
-	for i, row := range rows {
+	return modeltest.Fake(card, modeltest.PerRow(func(row ml.Row) ml.Prediction {
 		switch age, ok := row[0].Number(); {
 		case !ok:
-			out[i].Abstain = "nobody knows the age"
+			return ml.Prediction{Abstain: "nobody knows the age"}
 		case age > 50:
-			out[i] = ml.Prediction{Label: 1, Probabilities: []float64{0.25, 0.75}}
+			return ml.Prediction{Label: 1, Probabilities: []float64{0.25, 0.75}}
 		default:
-			out[i].Probabilities = []float64{1, 0}
+			return ml.Prediction{Probabilities: []float64{1, 0}}
 		}
-	}
-	return out, nil
+	}))
 }
 
 func start(t *simulation.T, c node.Config) *node.Node {
 	t.Helper()
-	c.Model = survival{}
+	c.Model = survival()
 	c.Machine = t.Local.Machine
 	return nodetest.Start(t, c)
 }

@@ -1,24 +1,15 @@
 package team_test
 
 import (
-	"context"
 	"fmt"
 	"strings"
 	"testing"
 
 	"caucus/ml"
+	"caucus/ml/modeltest"
 	"caucus/ml/table"
 	"caucus/node/team"
 )
-
-// typical always says its typical number.
-type typical struct{ card ml.Card }
-
-func (m typical) Card() ml.Card { return m.card }
-
-func (m typical) Predict(context.Context, []ml.Row) ([]ml.Prediction, error) {
-	return []ml.Prediction{{Number: m.card.Number.Typical}}, nil
-}
 
 func TestPercentAndFractionVotesUseQueriedNodesUnit(t *testing.T) {
 	upTo := func(most float64, percent bool) *ml.NumberCard {
@@ -42,7 +33,9 @@ func TestPercentAndFractionVotesUseQueriedNodesUnit(t *testing.T) {
 			cy.card.Labels, cy.card.Number = nil, c.its
 		})
 		cy := v.Member("cy")
-		copied := cy.VotingWith(&team.LentModel{Model: typical{cy.Original().Card}})
+		card := cy.Original().Card
+		typical := modeltest.Fake(card, modeltest.Always(ml.Prediction{Number: card.Number.Typical}))
+		copied := cy.VotingWith(&team.LentModel{Model: typical})
 		votes, err := copied.Vote(t.Context(), []ml.Row{{ml.Number(60)}}, 0)
 		if err != nil {
 			t.Fatal(c.name, err)

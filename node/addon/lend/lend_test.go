@@ -18,6 +18,7 @@ import (
 	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
+	"caucus/ml/modeltest"
 	"caucus/ml/train"
 	"caucus/node/addon/lend"
 	"caucus/node/model/lent"
@@ -193,26 +194,24 @@ func TestALargeModelIsNotLent(t *testing.T) {
 	}
 }
 
-// stalling is a model whose first answers take long.
-type stalling struct {
-	ml.Model
-	times int
-}
-
-func (s *stalling) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
-	if s.times--; s.times >= 0 {
-		time.Sleep(5 * time.Second)
-	}
-	return s.Model.Predict(ctx, rows)
+// stalling returns m, but its first answers take long.
+func stalling(m ml.Model, times int) ml.Model {
+	return modeltest.Before(m, func(context.Context, []ml.Row) error {
+		if times > 0 {
+			times--
+			time.Sleep(5 * time.Second)
+		}
+		return nil
+	})
 }
 
 func TestSpeedCheckRejectsOnlyConsistentlySlowModel(t *testing.T) {
 	m := fitted(t, "tree")
 	synctest.Test(t, func(t *testing.T) {
-		if err := lent.CheckSpeed(&stalling{m, 1}, m.Card()); err != nil {
+		if err := lent.CheckSpeed(stalling(m, 1), m.Card()); err != nil {
 			t.Error("after one stall: ", err)
 		}
-		if err := lent.CheckSpeed(&stalling{m, 9}, m.Card()); err == nil || !strings.Contains(err.Error(), "it takes 5s") {
+		if err := lent.CheckSpeed(stalling(m, 9), m.Card()); err == nil || !strings.Contains(err.Error(), "it takes 5s") {
 			t.Error("a slow model: ", err)
 		}
 	})

@@ -3,39 +3,34 @@ package lentpredictions_test
 import (
 	"bytes"
 	"cmp"
-	"context"
 	"strings"
 	"testing"
 
 	"caucus/internal/must"
 	"caucus/ml"
+	"caucus/ml/modeltest"
 	"caucus/node/input"
 	"caucus/node/model/lentpredictions"
 )
 
 // echo predicts the last digit of a row's first value, and abstains if that is negative.
-type echo struct{ card ml.Card }
-
-func (e echo) Card() ml.Card { return e.card }
-
-func (e echo) Predict(_ context.Context, rows []ml.Row) (all []ml.Prediction, _ error) {
-	for _, row := range rows {
+func echo(card ml.Card) ml.Model {
+	return modeltest.Fake(card, modeltest.PerRow(func(row ml.Row) ml.Prediction {
 		x, _ := row[0].Number()
 		p := ml.Prediction{Abstain: "the secret is negative"}
 		if x >= 0 {
 			p = ml.Prediction{Label: int(x) % 10, Probabilities: make([]float64, 10)}
 			p.Probabilities[p.Label] = 1
 		}
-		all = append(all, p)
-	}
-	return all, nil
+		return p
+	}))
 }
 
 var card = ml.Card{Labels: strings.Split("abcdefghij", ""), Columns: []ml.Column{{Name: "x"}, {Name: "word", Text: true}}}
 
 func lend(t *testing.T, rows []ml.Row, dropped ...string) ([]byte, *lentpredictions.Model) {
 	t.Helper()
-	w := lentpredictions.NewWriter(echo{card}, card, dropped)
+	w := lentpredictions.NewWriter(echo(card), card, dropped)
 	must.NoError(t, cmp.Or(lentpredictions.Check(card, len(rows)), w.Add(t.Context(), input.Rows{Names: input.NamesOf(card.Columns), Values: rows})))
 	file, err := w.File()
 	must.NoError(t, err)
@@ -84,7 +79,7 @@ func TestFileRevealsNoCellAndIgnoresDroppedColumns(t *testing.T) {
 
 func TestRowsThatOnlyADroppedColumnTellsApartAreRefused(t *testing.T) {
 	lend(t, []ml.Row{row(1, "a"), row(11, "a")}, "x") // their answers are equal
-	w := lentpredictions.NewWriter(echo{card}, card, []string{"x"})
+	w := lentpredictions.NewWriter(echo(card), card, []string{"x"})
 	must.NoError(t, w.Add(t.Context(), input.Rows{Names: input.NamesOf(card.Columns), Values: []ml.Row{row(1, "a"), row(2, "a")}}))
 	if _, err := w.File(); err == nil || !strings.Contains(err.Error(), "dropped column") {
 		t.Errorf("got %v, want a refusal", err)

@@ -3,7 +3,6 @@
 package web_test
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,6 +12,7 @@ import (
 
 	"caucus/ml"
 	"caucus/ml/dataset"
+	"caucus/ml/modeltest"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/nodetest"
@@ -56,8 +56,8 @@ func TestHiddenFeaturesAreUnknown(t *testing.T) {
 
 func TestLowConfidenceIsVisibleBesideAWarning(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
-	n := startNode(t, node.Config{Model: unsure{}}, nil)
-	startNode(t, node.Config{Model: unsure{}}, []*node.Node{n})
+	n := startNode(t, node.Config{Model: unsure()}, nil)
+	startNode(t, node.Config{Model: unsure()}, []*node.Node{n})
 	p := open(t, n.WebUILink())
 	p.see("#node", "Team of 2")
 	// The node's reply gets the notes of two muted members.
@@ -158,32 +158,25 @@ func TestOneRoundHasTrueMarks(t *testing.T) {
 	p.clean()
 }
 
-// A comparer predicts whether its feature "a" is the larger one.
-type comparer struct{ names []string }
-
-func (m comparer) Card() ml.Card {
+// comparer returns a model that predicts whether its feature "a" is the larger one.
+func comparer(names ...string) ml.Model {
 	card := ml.Card{Kind: "test", Target: "larger", Labels: []string{"a", "b"}, Rows: 100}
-	for _, name := range m.names {
+	for _, name := range names {
 		card.Columns = append(card.Columns, ml.Column{Name: name, Max: 90, Typical: 50, Support: ml.MinRows})
 	}
-	return card
-}
-
-func (m comparer) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error) {
-	predictions := make([]ml.Prediction, len(rows))
-	for i, row := range rows {
-		a, _ := row[slices.Index(m.names, "a")].Number()
-		b, _ := row[slices.Index(m.names, "b")].Number()
+	return modeltest.Fake(card, modeltest.PerRow(func(row ml.Row) ml.Prediction {
+		a, _ := row[slices.Index(names, "a")].Number()
+		b, _ := row[slices.Index(names, "b")].Number()
 		if b > a {
-			predictions[i].Label = 1
+			return ml.Prediction{Label: 1}
 		}
-	}
-	return predictions, nil
+		return ml.Prediction{Label: 0}
+	}))
 }
 
 func TestGuestFollowsSwappedColumns(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
-	first := startNode(t, node.Config{Name: "ana", Model: comparer{[]string{"a", "b"}}}, nil)
+	first := startNode(t, node.Config{Name: "ana", Model: comparer("a", "b")}, nil)
 	proxy := newCountingProxy(t, first)
 	proxy.holdsStreams.Store(true)
 	unaware, following := open(t, proxy.URL), open(t, first.URL())
@@ -192,7 +185,7 @@ func TestGuestFollowsSwappedColumns(t *testing.T) {
 		p.enter("#value-0", "80")
 	}
 	first.Close()
-	startNode(t, node.Config{Name: "ana", Model: comparer{[]string{"b", "a"}}, Listen: strings.TrimPrefix(first.URL(), "http://")}, nil)
+	startNode(t, node.Config{Name: "ana", Model: comparer("b", "a"), Listen: strings.TrimPrefix(first.URL(), "http://")}, nil)
 
 	following.wait(`document.querySelector('[for="value-1"]').textContent === "a" && document.getElementById("value-1").value === "80"`)
 	for _, p := range []*page{following, unaware} {
@@ -205,33 +198,29 @@ func TestGuestFollowsSwappedColumns(t *testing.T) {
 	unaware.wait(`((tip) => tip.startsWith("larger: " + tip.match(/([ab]) 90/)[1]))(document.querySelector(".tip").textContent)`)
 }
 
-// An optimist never predicts "ill". If it wavers, the probability of that grows with the age.
-type optimist struct{ wavers bool }
-
-func (optimist) Card() ml.Card {
-	columns := []ml.Column{{Name: "age", Max: 100, Typical: 50, Support: ml.MinRows}, {Name: "pulse", Max: 100, Typical: 50, Support: ml.MinRows}}
-	return ml.Card{Kind: "test", Target: "state", Labels: []string{"ill", "well"}, Rows: 100, Columns: columns}
-}
-
-func (m optimist) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error) {
-	predictions := make([]ml.Prediction, len(rows))
-	for i, row := range rows {
+// optimist returns a model that never predicts "ill". If it wavers, the probability of that grows with the age.
+func optimist(wavers bool) ml.Model {
+	card := ml.Card{Kind: "test", Target: "state", Labels: []string{"ill", "well"}, Rows: 100, Columns: []ml.Column{
+		{Name: "age", Max: 100, Typical: 50, Support: ml.MinRows},
+		{Name: "pulse", Max: 100, Typical: 50, Support: ml.MinRows},
+	}}
+	return modeltest.Fake(card, modeltest.PerRow(func(row ml.Row) ml.Prediction {
 		ill := 0.1
-		if age, _ := row[0].Number(); m.wavers {
+		if wavers {
+			age, _ := row[0].Number()
 			ill += age / 300
 		}
-		predictions[i] = ml.Prediction{Label: 1, Probabilities: []float64{ill, 1 - ill}}
-	}
-	return predictions, nil
+		return ml.Prediction{Label: 1, Probabilities: []float64{ill, 1 - ill}}
+	}))
 }
 
 func TestFlatMapShowsTheProbabilityOrNothing(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
-	p := open(t, startNode(t, node.Config{Model: optimist{wavers: true}}, nil).URL())
+	p := open(t, startNode(t, node.Config{Model: optimist(true)}, nil).URL())
 	p.see("#map-area figcaption", "Probability of well")
 	p.wait(`document.querySelectorAll("#map-say .shade").length === 8`)
 	p.look("probability-map")
-	p = open(t, startNode(t, node.Config{Model: optimist{}}, nil).URL())
+	p = open(t, startNode(t, node.Config{Model: optimist(false)}, nil).URL())
 	p.see("#map-area", "The prediction hardly changes with")
 	p.holds(`!document.querySelector(".plot")`)
 	p.look("flat-map")

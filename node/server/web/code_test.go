@@ -3,7 +3,6 @@
 package web_test
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"os/exec"
@@ -13,6 +12,7 @@ import (
 	"testing"
 
 	"caucus/ml"
+	"caucus/ml/modeltest"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/nodetest"
@@ -47,33 +47,27 @@ func (p *page) expectCodePredicts(want, folder, password string) {
 
 const awkward = "it's \"é\" ’ 猫 🌸 $(exit) `exit` ${x} \\n \\' !x (--drop a)\nEOF\u2028end"
 
-// A matcher predicts whether a row is exactly its own.
-type matcher struct{ row ml.Row }
-
-func (matcher) Card() ml.Card {
-	return ml.Card{Labels: []string{"changed", "intact"}, Columns: []ml.Column{
+// matcher returns a model that predicts whether a row is exactly want.
+func matcher(want ml.Row) ml.Model {
+	card := ml.Card{Labels: []string{"changed", "intact"}, Columns: []ml.Column{
 		{Name: awkward, Text: true, Values: []string{"plain", awkward}},
 		{Name: "__proto__", Min: -1, Max: 9, Typical: 3},
 		{Name: "weights", Min: -1, Max: 9, Typical: 3},
 		{Name: "here"},
 	}}
-}
-
-func (m matcher) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error) {
-	predictions := make([]ml.Prediction, len(rows))
-	for i, row := range rows {
-		if slices.EqualFunc(row, m.row, func(a, b ml.Value) bool { return a.String() == b.String() }) {
-			predictions[i].Label = 1
+	return modeltest.Fake(card, modeltest.PerRow(func(row ml.Row) ml.Prediction {
+		if slices.EqualFunc(row, want, func(a, b ml.Value) bool { return a.String() == b.String() }) {
+			return ml.Prediction{Label: 1}
 		}
-	}
-	return predictions, nil
+		return ml.Prediction{Label: 0}
+	}))
 }
 
 // Only bo recognises the row. His vote needs the password, and wins by its fixed weight.
 func TestCodeSnippetsSendFormValuesUnchanged(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
-	ana := startNode(t, node.Config{Name: "ana", Model: matcher{}, Weights: api.FixedWeights{"bo": 9}}, nil)
-	bo := node.Config{Name: "bo", Model: matcher{ml.Row{ml.Text(awkward), ml.Number(3), ml.Number(-1e-7), {}}}}
+	ana := startNode(t, node.Config{Name: "ana", Model: matcher(nil), Weights: api.FixedWeights{"bo": 9}}, nil)
+	bo := node.Config{Name: "bo", Model: matcher(ml.Row{ml.Text(awkward), ml.Number(3), ml.Number(-1e-7), {}})}
 	bo.MembersOnly = true
 	startNode(t, bo, []*node.Node{ana})
 	password := nodetest.Password(ana)

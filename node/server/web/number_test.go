@@ -3,16 +3,15 @@
 package web_test
 
 import (
-	"context"
 	"fmt"
 	"math/rand/v2"
-	"slices"
 	"strings"
 	"testing"
 
 	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
+	"caucus/ml/modeltest"
 	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/nodetest"
@@ -71,26 +70,21 @@ func TestRegressionWorkflowInWebUI(t *testing.T) {
 	p.clean()
 }
 
-// A thermometer always says the same. most is how far off it thinks that it is.
-type thermometer struct{ says, most float64 }
-
-func (m thermometer) Card() ml.Card {
-	return ml.Card{
+// thermometer returns a model that always says the same. most is how far off it thinks that it is.
+func thermometer(says, most float64) ml.Model {
+	card := ml.Card{
 		Kind: "test", Target: "temperature", Columns: []ml.Column{{Name: "hour", Max: 23, Typical: 12}},
-		Number: &ml.NumberCard{Most: m.most, Min: -20, Max: 30},
+		Number: &ml.NumberCard{Most: most, Min: -20, Max: 30},
 	}
-}
-
-func (m thermometer) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error) {
-	return slices.Repeat([]ml.Prediction{{Number: m.says}}, len(rows)), nil
+	return modeltest.Fake(card, modeltest.Always(ml.Prediction{Number: says}))
 }
 
 // thermometers are two nodes that say 1 and -1.
 func thermometers(t *testing.T, most float64) *node.Node {
 	t.Helper()
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
-	n := startNode(t, node.Config{Model: thermometer{1, most}}, nil)
-	startNode(t, node.Config{Model: thermometer{-1, most}}, []*node.Node{n})
+	n := startNode(t, node.Config{Model: thermometer(1, most)}, nil)
+	startNode(t, node.Config{Model: thermometer(-1, most)}, []*node.Node{n})
 	return n
 }
 

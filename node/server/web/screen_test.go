@@ -16,6 +16,7 @@ import (
 
 	"caucus/internal/must"
 	"caucus/ml"
+	"caucus/ml/modeltest"
 	"caucus/node"
 	"caucus/node/nodetest"
 )
@@ -61,29 +62,22 @@ func TestWebUIFitsDesktopAndPhoneScreens(t *testing.T) {
 	p.clean()
 }
 
-// held is a model that waits while the test holds a lock.
-type held struct {
-	ml.Model
-	lock *sync.RWMutex
-}
-
-func (h held) Card() ml.Card {
-	card := h.Model.Card()
+// held returns m, but it waits while the test holds lock.
+func held(m ml.Model, lock *sync.RWMutex) ml.Model {
+	card := m.Card()
 	card.PatienceS = int(patience.Seconds())
-	return card
-}
-
-func (h held) Predict(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
-	h.lock.RLock()
-	defer h.lock.RUnlock()
-	return h.Model.Predict(ctx, rows)
+	return modeltest.Fake(card, func(ctx context.Context, rows []ml.Row) ([]ml.Prediction, error) {
+		lock.RLock()
+		defer lock.RUnlock()
+		return m.Predict(ctx, rows)
+	})
 }
 
 func TestLayoutDoesNotShiftWhileVotesArrive(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	var lock sync.RWMutex
-	n := startNode(t, node.Config{Name: "bo", Model: thermometer{1, 5}}, nil)
-	startNode(t, node.Config{Name: "anastasia-with-a-long-name", Model: held{thermometer{2, 5}, &lock}}, []*node.Node{n})
+	n := startNode(t, node.Config{Name: "bo", Model: thermometer(1, 5)}, nil)
+	startNode(t, node.Config{Name: "anastasia-with-a-long-name", Model: held(thermometer(2, 5), &lock)}, []*node.Node{n})
 	p := open(t, n.WebUILink())
 	p.see("#answer .summary", "2 of 2")
 	p.predict() // only then is there a place for the true value

@@ -14,6 +14,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/centroids"
 	"caucus/ml/dataset"
+	"caucus/ml/modeltest"
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/nodetest"
@@ -160,19 +161,15 @@ func lengths(t *testing.T, from int) *dataset.Dataset {
 	return table
 }
 
-// late is a model that is never ready.
-type late struct{ ml.Model }
-
-func (late) Predict(ctx context.Context, _ []ml.Row) ([]ml.Prediction, error) {
-	<-ctx.Done()
-	return nil, ctx.Err()
-}
-
 func TestUnneededVoteKeepsPredictionConfident(t *testing.T) {
 	nodes := startNodes(t, dataset.Iris(), 3)
 	model, err := train.New(t.Context(), dataset.Iris(), train.Options{Kind: "knn"})
 	must.NoError(t, err)
-	startNode(t, node.Config{Model: late{model}}, nodes)
+	neverReady := modeltest.Before(model, func(ctx context.Context, _ []ml.Row) error {
+		<-ctx.Done()
+		return ctx.Err()
+	})
+	startNode(t, node.Config{Model: neverReady}, nodes)
 	p := open(t, nodes[0].WebUILink())
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 4`)
 	p.click("#ask")

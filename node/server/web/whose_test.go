@@ -3,15 +3,14 @@
 package web_test
 
 import (
-	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
 	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/centroids"
+	"caucus/ml/modeltest"
 	"caucus/ml/train"
 	"caucus/node"
 	"caucus/node/api"
@@ -83,7 +82,7 @@ func TestLowConfidencePredictionShowsWarning(t *testing.T) {
 	t.Setenv("CAUCUS_STATE_DIR", t.TempDir())
 	var nodes []*node.Node
 	for range 3 {
-		nodes = append(nodes, startNode(t, node.Config{Model: unsure{}}, nodes))
+		nodes = append(nodes, startNode(t, node.Config{Model: unsure()}, nodes))
 	}
 	p := open(t, nodes[0].WebUILink())
 	p.click("#ask")
@@ -94,12 +93,7 @@ func TestLowConfidencePredictionShowsWarning(t *testing.T) {
 	p.clean()
 }
 
-type unsure struct{}
-
-func (unsure) Card() ml.Card {
-	return ml.Card{Labels: []string{"ill", "well"}, Columns: []ml.Column{{Name: "age", Min: 20, Max: 80, Typical: 50}}}
-}
-
-func (unsure) Predict(_ context.Context, rows []ml.Row) ([]ml.Prediction, error) {
-	return slices.Repeat([]ml.Prediction{{Label: 1, Probabilities: []float64{0.48, 0.52}}}, len(rows)), nil
+func unsure() ml.Model {
+	card := ml.Card{Labels: []string{"ill", "well"}, Columns: []ml.Column{{Name: "age", Min: 20, Max: 80, Typical: 50}}}
+	return modeltest.Fake(card, modeltest.Always(ml.Prediction{Label: 1, Probabilities: []float64{0.48, 0.52}}))
 }
