@@ -10,7 +10,7 @@
 // While it is played, the test records what Caucus told each person. These rules must hold:
 //
 //  1. After a quiet minute, all who can reach each other list the same members. They have each other's newest model card,
-//     lent model and labelled rows, as far as their privacy settings allow (calm_test.go).
+//     lent model and labelled rows, as far as their privacy settings allow (convergence_test.go).
 //  2. A reply names every member that is missing. A restart changes no weight, and fixed weights count exactly
 //     (answers_test.go).
 //  3. What Caucus reported as saved is never lost: labelled rows, settings (settings_test.go) and hidden-test scores
@@ -30,10 +30,10 @@
 //  11. No secret that is planted in a table reaches a guest, nor a teammate without a consent for its team and task
 //     (planted_test.go).
 //
-// steps_test.go lists the steps, and generate_test.go makes a scenario from a seed. "go test" plays a few seeds, and the
-// scenarios of found_test.go. "make simulate" plays new seeds for ten minutes. It shrinks a failing scenario to the fewest steps
-// that still fail, and prints them as a test for found_test.go. Goroutine scheduling varies between runs, so it also says
-// how often that scenario fails.
+// steps_test.go lists the steps, and generate_test.go makes a scenario from a seed. "go test" plays a few seeds, and
+// the scenarios of known_failures_test.go. "make simulate" plays new seeds for ten minutes. It shrinks a failing
+// scenario to the fewest steps that still fail, and prints them as a test for known_failures_test.go. Goroutine
+// scheduling varies between runs, so it also says how often that scenario fails.
 //
 // To cover a new add-on, add a step to verbs and to the generator, and a rule where it fits.
 package scenarios
