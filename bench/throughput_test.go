@@ -124,9 +124,7 @@ func namedFeatures(t *testing.T) (path, body string) {
 }
 
 func writeFile(t *testing.T, name, content string) (path string) {
-	path = filepath.Join(t.TempDir(), name)
-	must.WriteFile(t, path, content)
-	return path
+	return must.WriteFile(t, filepath.Join(t.TempDir(), name), content)
 }
 
 // rates has each load's requests per second, by round.

@@ -1,7 +1,6 @@
 package state_test
 
 import (
-	"os"
 	"strings"
 	"testing"
 
@@ -36,7 +35,7 @@ func TestFolder(t *testing.T) {
 	}
 	first.Close()
 
-	os.WriteFile(first.Path("secret.json"), []byte("{"), 0o600)
+	must.WriteFile(t, first.Path("secret.json"), "{")
 	if _, err := state.OpenFolder(root, "ana"); err == nil || !strings.Contains(err.Error(), "damaged") {
 		t.Error(err)
 	}

@@ -1,11 +1,11 @@
 package state_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"caucus/cluster/state"
 	"caucus/internal/must"
@@ -57,13 +57,12 @@ func TestWriteOrRetryEventuallyWritesLatestContent(t *testing.T) {
 	}
 	folder.Remove("later/removed")
 	must.NoError(t, os.Mkdir(folder.Path("later"), 0o700))
-	for late := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
-		if text, _ := os.ReadFile(folder.Path("later/kept")); string(text) == "new" {
-			break
-		} else if time.Now().After(late) {
-			t.Fatalf("the file has %q", text)
+	must.Eventually(t, func() error {
+		if text, _ := os.ReadFile(folder.Path("later/kept")); string(text) != "new" {
+			return fmt.Errorf("the file has %q", text)
 		}
-	}
+		return nil
+	})
 	folder.Close()
 	if files, _ := os.ReadDir(folder.Path("later")); len(files) != 1 {
 		t.Errorf("only what is kept should come later: %v", files)

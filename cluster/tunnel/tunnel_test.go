@@ -40,21 +40,20 @@ func open(t *testing.T, c tunnel.Config) *tunnel.Tunnel {
 }
 
 // says waits until the problem of a tunnel, or "open at URL.", contains a text. It returns all of it.
-func says(t *testing.T, opened *tunnel.Tunnel, want string) string {
+func says(t *testing.T, opened *tunnel.Tunnel, want string) (got string) {
 	t.Helper()
-	for end := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
+	must.Eventually(t, func() error {
 		url, problem := opened.State()
-		got := fmt.Sprint(problem)
+		got = fmt.Sprint(problem)
 		if problem == nil {
 			got = "open at " + url + "."
 		}
-		if strings.Contains(got, want) {
-			return got
+		if !strings.Contains(got, want) {
+			return fmt.Errorf("got %q, want %q", got, want)
 		}
-		if time.Now().After(end) {
-			t.Fatalf("got %q, want %q", got, want)
-		}
-	}
+		return nil
+	})
+	return got
 }
 
 // visit sends more through a tunnel than SSH has on the way at a time. It returns the address.
@@ -103,7 +102,7 @@ func TestServerWithAnotherKey(t *testing.T) {
 	server.Start(t)
 	_, file, _ := strings.Cut(says(t, ana, "has changed, so it may be somebody else's server"), "delete this file: ")
 	ana.Close()
-	os.WriteFile(file, []byte("null"), 0o600)
+	must.WriteFile(t, file, "null")
 	ana = open(t, c)
 	says(t, ana, "damaged. Delete it: "+file)
 	ana.Close()

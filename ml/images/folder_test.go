@@ -18,12 +18,8 @@ func inFolder(t *testing.T, names string) {
 	t.Chdir(t.TempDir())
 	for name := range strings.FieldsSeq(names) {
 		must.NoError(t, os.MkdirAll(filepath.Dir(name), 0o700))
-		write(t, name, "")
+		must.WriteFile(t, name, "")
 	}
-}
-
-func write(t *testing.T, name, content string) {
-	must.WriteFile(t, name, content)
 }
 
 func show(files []File) string {
@@ -92,7 +88,7 @@ func TestListedReadsImagePathsFromCSV(t *testing.T) {
 		{"pets.csv", "id,old,ill\n1,1,1\n2,0,1\n", ""},
 		{"gone.csv", "file,label\nb.jpg,pug\n", ""},
 	} {
-		write(t, c.name, c.table)
+		must.WriteFile(t, c.name, c.table)
 		if files, err := ReadFileList(c.name, "", isFeature); show(files) != c.want || err != nil {
 			t.Errorf("%q: got %s, %v; want %s", c.table, show(files), err, c.want)
 		}
@@ -103,11 +99,11 @@ func TestListedNeverReturnsNetworkPaths(t *testing.T) {
 	inFolder(t, "a.jpg")
 	here, _ := os.Getwd()
 	for _, cell := range []string{"/" + here + "/a.jpg", ` \\host\share\a.jpg`, `/\host/share/a.jpg`, `\??\UNC\host\share\a.jpg`} {
-		write(t, "first.csv", "file,label\n"+cell+",pug\n")
+		must.WriteFile(t, "first.csv", "file,label\n"+cell+",pug\n")
 		if files, _ := ReadFileList("first.csv", "", nil); files != nil {
 			t.Errorf("%s: got %s", cell, show(files))
 		}
-		write(t, "second.csv", "file,label\n"+filepath.Join(here, "a.jpg")+",pug\n"+cell+",pug\n")
+		must.WriteFile(t, "second.csv", "file,label\n"+filepath.Join(here, "a.jpg")+",pug\n"+cell+",pug\n")
 		if files, _ := ReadFileList("second.csv", "", nil); len(files) != 2 || strings.IndexAny(files[1].Path, `/\`) == 0 {
 			t.Errorf("%s: got %s", cell, show(files))
 		}
@@ -116,7 +112,7 @@ func TestListedNeverReturnsNetworkPaths(t *testing.T) {
 
 func TestMultiLabelImagesAreSkippedWithANote(t *testing.T) {
 	inFolder(t, "1.jpg 2.jpg 3.jpg")
-	write(t, classesFile, "filename,a,b\n1.jpg,1,0\n2.jpg,1,1\n3.jpg,0,1\n")
+	must.WriteFile(t, classesFile, "filename,a,b\n1.jpg,1,0\n2.jpg,1,1\n3.jpg,0,1\n")
 	if files, notes, _ := Labelled(".", Test); show(files) != "a=1.jpg b=3.jpg" || !strings.Contains(strings.Join(notes, " "), "1 of 3 images") {
 		t.Errorf("got %s, %q", show(files), notes)
 	}
@@ -135,7 +131,7 @@ func TestZipEntryNamesAreNormalizedAndFileIsClosed(t *testing.T) {
 			z.Create(name)
 		}
 		z.Close()
-		write(t, "x.zip", packed.String())
+		must.WriteFile(t, "x.zip", packed.String())
 		if files, _, err := Labelled("x.zip", Train); show(files) != want {
 			t.Errorf("%.60q: got %.100s, %v", names, show(files), err)
 		}
@@ -161,7 +157,7 @@ func TestIsFileAcceptsOneDrivePlaceholders(t *testing.T) {
 
 func TestFileLinkFailsAfterFileChanges(t *testing.T) {
 	inFolder(t, "")
-	write(t, "a.png", string(encode(t, "png", flag(8, 8))))
+	must.WriteFile(t, "a.png", encode(t, "png", flag(8, 8)))
 	link, _ := Cell(t.Context(), "a.png", true)
 	if _, err := open(t.Context(), link, false); err != nil {
 		t.Fatal(err)
@@ -169,7 +165,7 @@ func TestFileLinkFailsAfterFileChanges(t *testing.T) {
 	if _, err := Content(link); err == nil {
 		t.Error("Content follows a link")
 	}
-	write(t, "a.png", string(encode(t, "png", flag(16, 16))))
+	must.WriteFile(t, "a.png", encode(t, "png", flag(16, 16)))
 	if _, err := open(t.Context(), link, false); err == nil {
 		t.Error("it opens another picture")
 	}

@@ -90,7 +90,7 @@ func TestStreamingLimitsOnlyTheRowGroup(t *testing.T) {
 func TestAPartThatChangesIsNotRead(t *testing.T) {
 	rows, err := openFolder(t, tablefile.Layout{}, "0.parquet", asParquet(t, struct{ A int }{1}))
 	must.NoError(t, err)
-	os.WriteFile("0.parquet", []byte(asParquet(t, struct{ Other int }{1})), 0o600)
+	must.WriteFile(t, "0.parquet", asParquet(t, struct{ Other int }{1}))
 	if _, err := rows.Next(); err == nil || !strings.Contains(err.Error(), "has changed") {
 		t.Errorf("got %v", err)
 	}

@@ -4,11 +4,11 @@ package agent_test
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 )
@@ -74,7 +74,7 @@ func TestOnlyAConfirmationOpensANewBudget(t *testing.T) {
 func TestDamagedListOfSentRowsStopsSending(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana := sendingWard(t)
-		ana.check(os.WriteFile(filepath.Join(ana.Home, "nodes", ".sent-rows", "lists.json"), []byte("{"), 0o600))
+		must.WriteFile(ana.T, filepath.Join(ana.Home, "nodes", ".sent-rows", "lists.json"), "{")
 		ana.ward(2000, 1200)
 		ana.serve().shows("no rows are sent: the list of sent rows is damaged")
 		ana.want(400, "lists.json", "PATCH /settings", `{"send-rows":true}`)

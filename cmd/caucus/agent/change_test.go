@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/api"
 	"caucus/tests/simulation"
@@ -97,7 +98,7 @@ func TestPastedInvitationAppliesTeamPrivacySettings(t *testing.T) {
 func testPastedInvitationAppliesTeamPrivacySettings(t *simulation.T) {
 	ana, bo := newPerson(t, "pat"), newPerson(t, "pat")
 	for _, l := range []*person{ana, bo} {
-		l.check(os.WriteFile(filepath.Join(l.Home, "ship.csv"), []byte(strings.Replace(ship(100), "Secret", "A Secret", 1)), 0o600))
+		must.WriteFile(l.T, filepath.Join(l.Home, "ship.csv"), strings.Replace(ship(100), "Secret", "A Secret", 1))
 	}
 	ana.start(ana.path("ship.csv"), "--model", "tree", "--drop", "A Secret", "--groups", "20", "--here", "--members-only")
 	bo.start(bo.path("ship.csv"), "--model", "tree", "--drop", "Fare")
@@ -164,7 +165,7 @@ func testFailedSettingsChangeHasNoEffect(t *simulation.T) {
 	}
 	l.want(404, "no upload", "PATCH /settings", `{"data":"terminal"}`)
 
-	l.check(os.Mkdir(filepath.Join(folder, "found.json.0.tmp"), 0o700)) // the write fails, as on a full disk
+	must.NoError(l.T, os.Mkdir(filepath.Join(folder, "found.json.0.tmp"), 0o700)) // the write fails, as on a full disk
 	if l.want(400, "cannot write", "PATCH /settings", `{"model":"svm"}`); state() != before {
 		t.Errorf("settings that were not written count: %s", state())
 	}
@@ -177,7 +178,7 @@ func TestRestartWithOtherTableClearsHandOutAndTest(t *testing.T) {
 func testRestartWithOtherTableClearsHandOutAndTest(t *simulation.T) {
 	l := newPerson(t, "pat")
 	for name, rows := range map[string]int{"a.csv": 100, "b.csv": 120, "test.csv": 20} {
-		l.check(os.WriteFile(filepath.Join(l.Home, name), []byte(ship(rows)), 0o600))
+		must.WriteFile(l.T, filepath.Join(l.Home, name), ship(rows))
 	}
 	l.start(l.path("a.csv"), "--model", "tree", "--hand-out", "--test", l.path("test.csv")).Kill()
 	l.start(l.path("a.csv")).want(200, `"test":"test.csv","lend":false,"here":false,"members-only":false,"hand-out":true`, "GET /settings", "")
@@ -194,8 +195,8 @@ func TestSettingsClearedInWebUIStayClearedAfterRestart(t *testing.T) {
 
 func testSettingsClearedInWebUIStayClearedAfterRestart(t *simulation.T) {
 	l := newPerson(t, "pat")
-	l.check(os.WriteFile(filepath.Join(l.Home, "ship.csv"), []byte(ship(100)), 0o600))
-	l.check(os.WriteFile(filepath.Join(l.Home, "my.yaml"), []byte("data: ship.csv\ntest: ship.csv\ndrop: Secret\nmodel: tree\nparams: max_depth=1\n"), 0o600))
+	must.WriteFile(l.T, filepath.Join(l.Home, "ship.csv"), ship(100))
+	must.WriteFile(l.T, filepath.Join(l.Home, "my.yaml"), "data: ship.csv\ntest: ship.csv\ndrop: Secret\nmodel: tree\nparams: max_depth=1\n")
 	l.start(l.path("my.yaml"))
 	l.want(200, "--drop= --params= --test=", "PATCH /settings", `{"drop":[],"params":{},"test":""}`)
 	before := l.settings()
@@ -263,7 +264,7 @@ func TestWebUIJoinRefusesDuplicateNodeKey(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, twin, bo := newPerson(t, "ana").serve(), newPerson(t, "ana"), newPerson(t, "bo").serve()
 		ana.Stop()
-		ana.check(os.CopyFS(twin.Home, os.DirFS(ana.Home)))
+		must.NoError(ana.T, os.CopyFS(twin.Home, os.DirFS(ana.Home)))
 		ana.serve("--join", bo.link().String())
 		twin.serve().want(400, "same key", "PATCH /settings", `{"join":"`+bo.link().String()+`"}`)
 		ana.want(200, "", "PATCH /settings", `{"join":"`+bo.link().String()+`"}`)

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/node/addon/hiddentest/split"
 	"caucus/node/api"
@@ -220,19 +221,19 @@ func (p *person) storeMarksAsRelease060() {
 	dir := filepath.Join(p.folder(), split.Dir)
 	votes, _ := filepath.Glob(filepath.Join(dir, "votes-*.gob"))
 	for _, path := range votes {
-		p.check(os.Remove(path))
+		must.NoError(p.T, os.Remove(path))
 	}
 	boards, _ := filepath.Glob(filepath.Join(dir, "board-*.json"))
 	text, err := os.ReadFile(boards[0])
-	p.check(err)
+	must.NoError(p.T, err)
 	var marks map[string]map[string]json.RawMessage
-	p.check(json.Unmarshal(text, &marks))
+	must.NoError(p.T, json.Unmarshal(text, &marks))
 	for _, mark := range marks {
 		maps.DeleteFunc(mark, func(field string, _ json.RawMessage) bool {
 			return !slices.Contains([]string{"name", "model", "figure", "tries", "answers", "columns"}, field)
 		})
 	}
 	text, err = json.Marshal(marks)
-	p.check(err)
-	p.check(os.WriteFile(boards[0], text, 0o600))
+	must.NoError(p.T, err)
+	must.WriteFile(p.T, boards[0], text)
 }

@@ -17,6 +17,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/cluster/state"
+	"caucus/internal/must"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/addon/hiddentest/split"
 	"caucus/node/api"
@@ -27,7 +28,7 @@ import (
 func (p *person) handsOut() string {
 	p.Helper()
 	t, err := hiddentest.FetchHandOut(p.Context(), p.Browser.Machine, p.link())
-	p.check(err)
+	must.NoError(p.T, err)
 	return string(t.CSV)
 }
 
@@ -35,7 +36,7 @@ func (p *person) handsOut() string {
 func (p *person) markOf(test int, name string) api.Entry {
 	p.Helper()
 	var all []api.Marks
-	p.check(json.Unmarshal([]byte(strings.TrimPrefix(p.send("GET /marks", ""), "200 ")), &all))
+	must.NoError(p.T, json.Unmarshal([]byte(strings.TrimPrefix(p.send("GET /marks", ""), "200 ")), &all))
 	entries := all[test-1].Board.Entries
 	i := slices.IndexFunc(entries, func(e api.Entry) bool { return e.Name == name })
 	if i < 0 {
@@ -324,7 +325,7 @@ func testNullLeaderboardFileIsTreatedAsEmpty(t *simulation.T) {
 	teacher.serve("--data", teacher.write("a.csv", plants(1)), "--model", "bayes", "--hand-out").markOf(1, "teacher")
 	teacher.Stop()
 	boards, _ := filepath.Glob(filepath.Join(teacher.folder(), split.Dir, "board-*.json"))
-	teacher.check(os.WriteFile(boards[0], []byte("null"), 0o600))
+	must.WriteFile(teacher.T, boards[0], "null")
 	teacher.serve().markOf(1, "teacher")
 }
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 )
@@ -18,8 +19,8 @@ func TestAnEditDuringAnUpgradeIsNoSubmission(t *testing.T) {
 		out := teacher.handsOut()
 		teacher.Stop()
 		contest := filepath.Join(teacher.folder(), "contest")
-		teacher.check(os.RemoveAll(contest))
-		teacher.check(os.CopyFS(contest, os.DirFS("../../../tests/testdata/0.7.0/state/nodes/teacher/contest")))
+		must.NoError(teacher.T, os.RemoveAll(contest))
+		must.NoError(teacher.T, os.CopyFS(contest, os.DirFS("../../../tests/testdata/0.7.0/state/nodes/teacher/contest")))
 		var fewer []string
 		for i, line := range lines {
 			if id, _, _ := strings.Cut(line, ","); i == 0 || i > 20 || strings.Contains(out, "\n"+id+",") {
@@ -42,14 +43,14 @@ func TestAHeaderlessTableOf070KeepsItsLeaderboard(t *testing.T) {
 		teacher := newPerson(t, "teacher")
 		read := func(name string) string {
 			text, err := os.ReadFile(stored + name)
-			teacher.check(err)
+			must.NoError(teacher.T, err)
 			return string(text)
 		}
 		file := teacher.write("table.csv", strings.Fields(read("table.csv")))
 		teacher.serve("--data", file, "--label=1", "--drop=3.5", "--model=bayes", "--hand-out").Stop()
 		contest := filepath.Join(teacher.folder(), "contest")
-		teacher.check(os.RemoveAll(contest))
-		teacher.check(os.CopyFS(contest, os.DirFS(stored+"contest")))
+		must.NoError(teacher.T, os.RemoveAll(contest))
+		must.NoError(teacher.T, os.CopyFS(contest, os.DirFS(stored+"contest")))
 		for range 2 {
 			if got := teacher.serve().handsOut(); got != "column1,column3,column4\n"+read("handed-out.csv") {
 				t.Errorf("it hands out other rows:\n%s", got)

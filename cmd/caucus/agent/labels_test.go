@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"caucus/cmd/caucus/agent"
+	"caucus/internal/must"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 )
@@ -53,11 +54,11 @@ func (p *person) wantSent(text string, want bool) {
 func (p *person) storeOldLabels(format int, now, before string) {
 	path := filepath.Join(p.folder(), "secret.json")
 	secret, err := os.ReadFile(path)
-	p.check(err)
+	must.NoError(p.T, err)
 	secret = regexp.MustCompile(`"format":\d+`).ReplaceAll(secret, fmt.Appendf(nil, `"format":%d`, format))
-	p.check(os.WriteFile(path, secret, 0o600))
-	p.check(os.WriteFile(filepath.Join(p.folder(), "labels.jsonl"), []byte(now+"\n"), 0o600))
-	p.check(os.WriteFile(filepath.Join(p.folder(), "labels-before.jsonl"), []byte(before+"\n"), 0o600))
+	must.WriteFile(p.T, path, secret)
+	must.WriteFile(p.T, filepath.Join(p.folder(), "labels.jsonl"), now+"\n")
+	must.WriteFile(p.T, filepath.Join(p.folder(), "labels-before.jsonl"), before+"\n")
 }
 
 func TestRowsLabelledWithHereFlagAreSentOnlyWithConsent(t *testing.T) {

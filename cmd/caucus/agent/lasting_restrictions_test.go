@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
 	"caucus/node/addon/hiddentest/split"
@@ -38,21 +39,21 @@ func visits() []string {
 func (p *person) cardOf(teammate *person) (card team.Card) {
 	time.Sleep(time.Minute)
 	text, err := os.ReadFile(filepath.Join(p.folder(), "cards.json"))
-	p.check(err)
+	must.NoError(p.T, err)
 	var cards map[string]struct{ Card team.Card }
-	p.check(json.Unmarshal(text, &cards))
+	must.NoError(p.T, json.Unmarshal(text, &cards))
 	return cards[teammate.members().Self].Card
 }
 
 // saveModel saves a model of visits, and returns its path.
 func (p *person) saveModel(name, table string, drop ...string) string {
 	whole, err := dataset.Open(table, dataset.Options{Label: "stays", Drop: drop})
-	p.check(err)
+	must.NoError(p.T, err)
 	model, err := train.New(p.Context(), whole, train.Options{Kind: "tree", Save: true})
-	p.check(err)
+	must.NoError(p.T, err)
 	var file bytes.Buffer
-	p.check(model.Save(&file))
-	p.check(os.WriteFile(p.path(name), file.Bytes(), 0o600))
+	must.NoError(p.T, model.Save(&file))
+	must.WriteFile(p.T, p.path(name), file.Bytes())
 	return p.path(name)
 }
 
@@ -129,25 +130,25 @@ func TestASecondNodeAsksBeforeHandingOutHiddenRows(t *testing.T) {
 		handOut := func(name, file string, more ...string) error {
 			return teacher.Serve(append(more, file, "--model=bayes", "--hand-out", "--name", name)...)
 		}
-		teacher.check(handOut("first", teacher.write("raw.csv", plants(1))))
-		teacher.check(handOut("same-split", teacher.path("raw.csv")))
-		teacher.check(handOut("unrelated", teacher.write("other.csv", plants(5000))))
+		must.NoError(teacher.T, handOut("first", teacher.write("raw.csv", plants(1))))
+		must.NoError(teacher.T, handOut("same-split", teacher.path("raw.csv")))
+		must.NoError(teacher.T, handOut("unrelated", teacher.write("other.csv", plants(5000))))
 		cleaned := teacher.write("cleaned.csv", []string{strings.ReplaceAll(strings.Join(plants(1)[:95], "\n"), "grower ", "g")})
 		question, ok := errors.AsType[*split.ConfirmationError](handOut("second", cleaned))
 		if !ok {
 			t.Fatal(teacher.Terminal())
 		}
 		teacher.has(question.Text, `\d\d rows from the hidden test of your node first`)
-		teacher.check(handOut("second", cleaned, "--yes", question.Code))
-		teacher.check(handOut("second", cleaned))
-		teacher.check(handOut("first", teacher.path("raw.csv")))
+		must.NoError(teacher.T, handOut("second", cleaned, "--yes", question.Code))
+		must.NoError(teacher.T, handOut("second", cleaned))
+		must.NoError(teacher.T, handOut("first", teacher.path("raw.csv")))
 	})
 }
 
 func TestReweightingReadsNoTable(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		teacher, _ := lesson(t)
-		teacher.check(os.Remove(teacher.path("plants.csv")))
+		must.NoError(teacher.T, os.Remove(teacher.path("plants.csv")))
 		teacher.want(200, `"weights":["ana=0"]`, "PATCH /settings?lasting=true", `{"weights":["ana=0"]}`)
 		teacher.eventually("GET /board", `"name":"ana","model":"bayes","rank"`)
 	})

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 )
@@ -17,8 +18,8 @@ func (p *person) export(file string, args ...string) string {
 	p.Helper()
 	time.Sleep(time.Second)
 	content, err := p.Export(p.name, args...)
-	p.check(err)
-	p.check(os.WriteFile(p.path(file), content, 0o600))
+	must.NoError(p.T, err)
+	must.WriteFile(p.T, p.path(file), content)
 	return p.path(file)
 }
 
@@ -88,7 +89,7 @@ func TestNewerModelFileOverridesLentModelAndSurvivesRemoval(t *testing.T) {
 		ana.want(400, "cy votes from a model file", "POST /members/cy/remove", "{}")
 		ana.want(400, "with --with= for none", "POST /members/cy.caucus/remove", "{}")
 		ana.Stop()
-		ana.check(os.Remove(cy.path("cy.caucus")))
+		must.NoError(ana.T, os.Remove(cy.path("cy.caucus")))
 		ana.has(fmt.Sprint(ana.try()), "no file .*cy.caucus.* with --with= for none")
 		ana.serve("--with=")
 	})
@@ -106,7 +107,7 @@ func TestReplyExplainsWhyModelFileDoesNotVote(t *testing.T) {
 		cy.serve(cy.garden(2), "--model=tree", "--drop=grower,water", "--join", ana.link().String())
 		ana.eventually("GET /consensus?height=7000&water=5&here=true", "other features or classes than its lent model")
 
-		ana.check(os.WriteFile(ana.path("own.caucus"), replyOf[api.Export](ana, "GET /export?name=first", "").File, 0o600))
+		must.WriteFile(ana.T, ana.path("own.caucus"), replyOf[api.Export](ana, "GET /export?name=first", "").File)
 		ana.serve("--model=tree", "--with", ana.path("own.caucus"))
 		ana.want(200, "the file of first comes from this node", "GET /consensus?height=8000&water=5", "")
 	})

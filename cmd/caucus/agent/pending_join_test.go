@@ -16,6 +16,7 @@ import (
 
 	"caucus/cluster/identity"
 	"caucus/cmd/caucus/terminal"
+	"caucus/internal/must"
 	"caucus/node/addon/hiddentest"
 	"caucus/node/api"
 	"caucus/tests/simulation"
@@ -42,11 +43,11 @@ func (p *person) startInBackground(args ...string) (probes string, started <-cha
 	synctest.Wait()
 	for _, path := range []string{"/healthz", "/readyz"} {
 		reply, err := p.Browser.Client().Get("http://localhost:5001" + path)
-		p.check(err)
+		must.NoError(p.T, err)
 		reply.Body.Close()
 		probes += fmt.Sprint(" ", reply.StatusCode)
 		head, err := p.Browser.Client().Head("http://localhost:5001" + path)
-		p.check(err)
+		must.NoError(p.T, err)
 		head.Body.Close()
 		if head.StatusCode != reply.StatusCode {
 			probes += fmt.Sprint(", but for HEAD ", head.StatusCode)
@@ -65,7 +66,7 @@ func TestUnresponsiveInviterDoesNotBlockStartup(t *testing.T) {
 
 		begin := time.Now()
 		probes, started := bo.startInBackground("--join", link)
-		bo.check(<-started)
+		must.NoError(bo.T, <-started)
 		if took := time.Since(begin); probes != " 200 503" || took > 10*time.Second || !bo.sees("cy") {
 			t.Errorf("the probes gave%s, and the start took %v:\n%s", probes, took, bo.Terminal())
 		}
@@ -103,7 +104,7 @@ func TestClientsWaitForAStartingMember(t *testing.T) {
 		if card, err := api.NewClient(own.URL, "").On(ana.Browser.Machine).Card(t.Context()); card.Name != "bo" {
 			t.Errorf("a client got no card: %v", err)
 		}
-		bo.check(<-started)
+		must.NoError(bo.T, <-started)
 	})
 }
 

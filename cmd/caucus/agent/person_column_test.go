@@ -4,11 +4,11 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
@@ -27,9 +27,9 @@ func patients() []string {
 func (p *person) guestsVote(member, id string) string {
 	body := strings.NewReader(`{"features": {"patient_id": "` + id + `", "pulse": 70}, "wait": "all"}`)
 	_, reply, err := p.Send("POST /consensus", body, "Authorization", "")
-	p.check(err)
+	must.NoError(p.T, err)
 	var answer api.Consensus
-	p.check(json.Unmarshal([]byte(reply), &answer))
+	must.NoError(p.T, json.Unmarshal([]byte(reply), &answer))
 	for _, vote := range answer.Votes {
 		if vote.Name == member && !vote.Copy.IsZero() {
 			return vote.Label
@@ -47,12 +47,12 @@ func TestOnlyTheOwnerCanLookAPersonUpInAModelFile(t *testing.T) {
 		}
 		table := ana.write("t.csv", lines)
 		whole, err := dataset.Open(table, dataset.Options{Person: dataset.NoPersons})
-		ana.check(err)
+		must.NoError(ana.T, err)
 		model, err := train.New(t.Context(), whole, train.Options{Kind: "linear", Save: true})
-		ana.check(err)
+		must.NoError(ana.T, err)
 		var file bytes.Buffer
-		ana.check(model.Save(&file))
-		ana.check(os.WriteFile(ana.path("ids.caucus"), file.Bytes(), 0o600))
+		must.NoError(ana.T, model.Save(&file))
+		must.WriteFile(ana.T, ana.path("ids.caucus"), file.Bytes())
 		bo.serve(bo.write("own.csv", lines[:200]), "--model=bayes")
 
 		for _, args := range [][]string{{"--join", bo.link().String()}, {"--data", table, "--label=stays"}} {
@@ -74,9 +74,9 @@ func TestOnlyTheOwnerCanLookAPersonUpInAModelFile(t *testing.T) {
 				label := func(id string) string {
 					body := strings.NewReader(`{"features": {"patient_id": "` + id + `", "pulse": 70}}`)
 					_, reply, err := c.asker.Send("POST "+c.path, body, "Authorization", strings.TrimSuffix("Bearer "+c.password, "Bearer "))
-					ana.check(err)
+					must.NoError(ana.T, err)
 					var prediction struct{ Label string }
-					ana.check(json.Unmarshal([]byte(reply), &prediction))
+					must.NoError(ana.T, json.Unmarshal([]byte(reply), &prediction))
 					return prediction.Label
 				}
 				if first, second := label("P0"), label("P1"); first == "" || (first != second) != c.findsPerson {

@@ -3,7 +3,6 @@ package agent_test
 import (
 	"encoding/json"
 	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -57,7 +56,7 @@ func newPerson(t *simulation.T, name string) *person {
 // start types "caucus serve" with just these arguments.
 func (p *person) start(args ...string) *person {
 	p.Helper()
-	p.check(p.Serve(args...))
+	must.NoError(p.T, p.Serve(args...))
 	return p
 }
 
@@ -71,13 +70,8 @@ func (p *person) try(args ...string) error { return p.Serve(append(args, "--name
 
 func (p *person) serve(args ...string) *person {
 	p.Helper()
-	p.check(p.try(args...))
+	must.NoError(p.T, p.try(args...))
 	return p
-}
-
-func (p *person) check(err error) {
-	p.Helper()
-	must.NoError(p.T, err)
 }
 
 func (p *person) has(text string, patterns ...string) {
@@ -93,7 +87,7 @@ func (p *person) has(text string, patterns ...string) {
 func (p *person) send(request, body string) string {
 	p.Helper()
 	status, reply, err := p.Send(request, strings.NewReader(body))
-	p.check(err)
+	must.NoError(p.T, err)
 	return fmt.Sprint(status, " ", reply)
 }
 
@@ -109,7 +103,7 @@ func (p *person) want(status int, words, request, body string) string {
 
 func replyOf[T any](p *person, request, body string) (reply T) {
 	p.Helper()
-	p.check(json.Unmarshal([]byte(p.want(200, "", request, body)), &reply))
+	must.NoError(p.T, json.Unmarshal([]byte(p.want(200, "", request, body)), &reply))
 	return reply
 }
 
@@ -145,7 +139,7 @@ func (p *person) address() string {
 
 func (p *person) link() identity.Link {
 	secrets, err := state.Peek(p.folder())
-	p.check(err)
+	must.NoError(p.T, err)
 	return identity.Link{URL: p.address(), Token: &secrets.Token}
 }
 
@@ -153,6 +147,5 @@ func (p *person) path(name string) string { return filepath.Join(p.Home, name) }
 
 // write saves a table, and returns its path.
 func (p *person) write(name string, lines []string) string {
-	p.check(os.WriteFile(p.path(name), []byte(strings.Join(lines, "\n")+"\n"), 0o600))
-	return p.path(name)
+	return must.WriteFile(p.T, p.path(name), strings.Join(lines, "\n")+"\n")
 }

@@ -12,6 +12,7 @@ import (
 
 	"caucus/cmd/caucus/agent/loader"
 	"caucus/cmd/caucus/settings"
+	"caucus/internal/must"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 )
@@ -32,7 +33,7 @@ func (p *person) published(teammate *person) string {
 	copies, _ := filepath.Glob(filepath.Join(teammate.folder(), "lent", "*"))
 	for _, path := range copies {
 		file, err := os.ReadFile(path)
-		p.check(err)
+		must.NoError(p.T, err)
 		all += string(decoded(file))
 	}
 	return all
@@ -55,7 +56,7 @@ func TestTighteningReadsNoFile(t *testing.T) {
 		if card := bo.cardOf(ana); card.Least != 20 || !card.MembersOnly || !card.Lends || !bo.hasMember("Dr Ana") {
 			t.Errorf("the changes have not reached bo: %+v", card)
 		}
-		ana.check(os.Remove(table))
+		must.NoError(ana.T, os.Remove(table))
 		reply := ana.want(200, "", "PATCH /settings", `{"lend":false}`)
 		if strings.Contains(reply, "teammates get a copy") {
 			t.Errorf("the notes are outdated: %s", reply)
@@ -85,7 +86,7 @@ func TestOtherChangesNeedUnchangedFiles(t *testing.T) {
 			ana.serve(append(flags(ana), "--model=bayes")...)
 			ana.write("edited", append(plants(1), "9999,new,1,1,no"))
 			ana.want(400, asksForRestart, "PATCH /settings", `{"drop":["grower"]}`)
-			ana.check(os.Remove(file))
+			must.NoError(ana.T, os.Remove(file))
 			ana.want(400, asksForRestart, "PATCH /settings", `{}`)
 			ana.write("edited", plants(1))
 			ana.want(200, "", "PATCH /settings", `{"model":"tree"}`)
@@ -125,10 +126,10 @@ func TestDigestCoversAFolder(t *testing.T) {
 		t.Run(file, func(t *testing.T) {
 			p := &person{T: t}
 			folder := settings.Settings{Data: t.TempDir()}
-			p.check(os.Mkdir(filepath.Join(folder.Data, "cat"), 0o700))
-			p.check(os.WriteFile(filepath.Join(folder.Data, "cat", "1.png"), []byte("old"), 0o600))
+			must.NoError(p.T, os.Mkdir(filepath.Join(folder.Data, "cat"), 0o700))
+			must.WriteFile(p.T, filepath.Join(folder.Data, "cat", "1.png"), "old")
 			before := loader.DigestsOf(folder)
-			p.check(os.WriteFile(filepath.Join(folder.Data, file), []byte("edited"), 0o600))
+			must.WriteFile(p.T, filepath.Join(folder.Data, file), "edited")
 			if err := before.CheckUnchanged(loader.DigestsOf(folder)); (err != nil) != isNoticed {
 				t.Errorf("got %v", err)
 			}

@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 	"caucus/ml/train"
 	"caucus/tests/simulation"
@@ -71,12 +72,12 @@ func decoded(data []byte) []byte {
 // trainFile saves what "caucus train" makes of a table.
 func (p *person) trainFile(table string) string {
 	t, err := dataset.Open(table, dataset.Options{})
-	p.check(err)
+	must.NoError(p.T, err)
 	m, err := train.New(p.Context(), t, train.Options{Kind: "tree"})
-	p.check(err)
+	must.NoError(p.T, err)
 	var file bytes.Buffer
-	p.check(m.Save(&file))
-	p.check(os.WriteFile(p.path("m.caucus"), file.Bytes(), 0o600))
+	must.NoError(p.T, m.Save(&file))
+	must.WriteFile(p.T, p.path("m.caucus"), file.Bytes())
 	return p.path("m.caucus")
 }
 
@@ -92,7 +93,7 @@ func (p *person) waysOut(t *simulation.T, exportArgs ...string) map[string][]byt
 	mate := p.gainTeammate(t)
 	mate.Stop()
 	out, folder := map[string][]byte{}, os.DirFS(mate.folder())
-	p.check(fs.WalkDir(folder, ".", func(path string, _ fs.DirEntry, err error) error {
+	must.NoError(p.T, fs.WalkDir(folder, ".", func(path string, _ fs.DirEntry, err error) error {
 		content, _ := fs.ReadFile(folder, path) // fails for a folder
 		out["lend"] = append(out["lend"], content...)
 		return err
@@ -198,10 +199,10 @@ func TestExportWarnsIfLeakageCannotBeChecked(t *testing.T) {
 			ana := newPerson(t, "ana")
 			ana.serve(ana.write("t.csv", plants(1)), "--model=tree", "--hand-out", "--lend")
 			handedOut := ana.path("out.csv")
-			ana.check(os.WriteFile(handedOut, []byte(ana.handsOut()), 0o600))
+			must.WriteFile(ana.T, handedOut, ana.handsOut())
 			var screen strings.Builder
 			_, err := ana.ExportShowing(&screen, "x", c.args(ana, handedOut)...)
-			ana.check(err)
+			must.NoError(ana.T, err)
 			if shown := ana.Terminal() + screen.String(); strings.Contains(shown, unchecked) != c.isWarned {
 				t.Errorf("want a warning: %v, got:\n%s", c.isWarned, shown)
 			}
@@ -234,7 +235,7 @@ func TestModelLentBeforeHiddenTestIsNotPassedOn(t *testing.T) {
 			table := full.write("all.csv", plants(1)[:rows])
 			full.serve(table, "--model=tree", "--lend").want(200, "", "GET /pack", "")
 			if name == "a deleted file" {
-				full.check(os.Remove(table))
+				must.NoError(full.T, os.Remove(table))
 			}
 			teacher.serve(teacher.write("t.csv", plants(1)), "--model=tree", "--join", full.link().String())
 			time.Sleep(time.Minute) // for the copy to travel
@@ -342,7 +343,7 @@ func TestAnExportGetsThePrivacySettingsOfAnUpload(t *testing.T) {
 		ana.want(200, "", "PUT /files/t.csv", strings.Join(plants(1), "\n")+"\n")
 		ana.want(200, "", "PATCH /settings", `{"data":"t.csv","model":"tree","members-only":true}`)
 		file, err := ana.Export("x", ana.write("t.csv", plants(1)), "--model=tree")
-		ana.check(err)
+		must.NoError(ana.T, err)
 		ana.has(string(decoded(file)), `"members_only":true`)
 	})
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"caucus/internal/must"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 )
@@ -19,7 +20,7 @@ const storedReleases = "../../../tests/testdata"
 
 func (p *person) readStored(release, file string) string {
 	text, err := os.ReadFile(filepath.Join(storedReleases, release, file))
-	p.check(err)
+	must.NoError(p.T, err)
 	return string(text)
 }
 
@@ -32,7 +33,7 @@ func resumeStored(t *simulation.T, release, name, table string) (p *person, line
 // copyStored is resumeStored without the start.
 func copyStored(t *simulation.T, release, name, table string) (p *person, lines []string) {
 	p = newPerson(t, name)
-	p.check(os.CopyFS(p.folder(), os.DirFS(filepath.Join(storedReleases, release, "state", "nodes", name))))
+	must.NoError(p.T, os.CopyFS(p.folder(), os.DirFS(filepath.Join(storedReleases, release, "state", "nodes", name))))
 	nobody := t.Local.Serve(fmt.Sprint(t.Local.Address(), ":0"), http.NotFoundHandler())
 	lines = strings.Split(strings.TrimSpace(p.readStored(release, table)), "\n")
 	p.editState("members.json", `http://[\d.:]+`, nobody)
@@ -44,16 +45,16 @@ func copyStored(t *simulation.T, release, name, table string) (p *person, lines 
 func (p *person) editState(file, pattern, with string) {
 	path := filepath.Join(p.folder(), file)
 	text, err := os.ReadFile(path)
-	p.check(err)
+	must.NoError(p.T, err)
 	p.has(string(text), pattern)
-	p.check(os.WriteFile(path, regexp.MustCompile(pattern).ReplaceAllLiteral(text, []byte(with)), 0o600))
+	must.WriteFile(p.T, path, regexp.MustCompile(pattern).ReplaceAllLiteral(text, []byte(with)))
 }
 
 // wantStoredShares checks that dana's ensemble predicts what it did in a release.
 func (p *person) wantStoredShares(release string) {
 	p.Helper()
 	var want api.Consensus
-	p.check(json.Unmarshal([]byte(p.readStored(release, "dana.json")), &want))
+	must.NoError(p.T, json.Unmarshal([]byte(p.readStored(release, "dana.json")), &want))
 	if got := replyOf[api.Consensus](p, "GET /consensus?mass=36&site=forest", ""); !maps.Equal(got.Shares, want.Shares) {
 		p.Errorf("got %+v, want %+v", got, want)
 	}

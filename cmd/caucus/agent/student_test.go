@@ -7,13 +7,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/node/addon/hiddentest/board"
 	"caucus/node/api"
 	"caucus/tests/simulation"
@@ -117,7 +117,7 @@ func TestFullSubmissionHistoryKeepsBest(t *testing.T) {
 			t.Errorf("got %+v", all)
 		}
 		ana.Stop()
-		ana.check(os.WriteFile(filepath.Join(ana.folder(), "tries.json"), []byte(`{"damaged`), 0o600))
+		must.WriteFile(ana.T, filepath.Join(ana.folder(), "tries.json"), `{"damaged`)
 		if try := ana.serve().markedTry(); try.Number != 1 {
 			t.Errorf("after damage: %+v", try)
 		}

@@ -55,11 +55,11 @@ func newLaptop(t *testing.T, env ...string) *laptop {
 func (l *laptop) start(command ...string) *laptop {
 	l.Helper()
 	log, err := os.Create(filepath.Join(l.home, "terminal"))
-	l.check(err)
+	must.NoError(l, err)
 	defer log.Close()
 	l.program = exec.Command(command[0], command[1:]...)
 	l.program.Env, l.program.Dir, l.program.Stdout, l.program.Stderr = l.env, l.home, log, log
-	l.check(l.program.Start())
+	must.NoError(l, l.program.Start())
 	page := l.shows(`Page: (http://localhost:\d+)/#password=(\S+)\n`)
 	l.url, l.password = page[1], page[2]
 	return l
@@ -73,11 +73,6 @@ func (l *laptop) kill() {
 	if text, _ := os.ReadFile(filepath.Join(l.home, "terminal")); bytes.Contains(text, []byte("DATA RACE")) {
 		l.Errorf("%s", text[bytes.Index(text, []byte("DATA RACE")):])
 	}
-}
-
-func (l *laptop) check(err error) {
-	l.Helper()
-	must.NoError(l, err)
 }
 
 func (l *laptop) until(what string, isSo func() bool) {
@@ -131,7 +126,7 @@ func (l *laptop) want(status int, words, request, body string, headers ...string
 
 func replyOf[T any](l *laptop, request, body string) (reply T) {
 	l.Helper()
-	l.check(json.Unmarshal([]byte(l.want(200, "", request, body)), &reply))
+	must.NoError(l, json.Unmarshal([]byte(l.want(200, "", request, body)), &reply))
 	return reply
 }
 
@@ -246,7 +241,7 @@ func TestUploadsAreAtomicAndRejectPathTraversal(t *testing.T) {
 	for _, cut := range []int{len(pets) / 2, strings.LastIndex(pets, "\r\n--")} {
 		l.want(400, "again", "PUT /files/pets", pets[:cut], header...)
 	}
-	l.check(os.WriteFile(filepath.Join(l.home, "private.png"), nil, 0o600))
+	must.WriteFile(l, filepath.Join(l.home, "private.png"), "")
 	l.want(200, "", "PUT /files/list.csv", "a,b\n1,2\n")
 	l.want(400, "not uploaded", "PUT /files/list.csv", "file,label\n../../../private.png,cat\n")
 	l.want(200, `"columns":["a","b"]`, "GET /files/list.csv", "")
@@ -300,17 +295,17 @@ func TestDoubleClickOpensWebUI(t *testing.T) {
 	}
 
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
-	l.check(err)
+	must.NoError(l, err)
 	defer taken.Close()
 	failing := exec.Command("clicked")
 	failing.Env = newLaptop(t, "CAUCUS_LISTEN="+taken.Addr().String()).env
 	enter, _ := failing.StdinPipe()
 	reported, _ := failing.StderrPipe()
-	l.check(failing.Start())
+	must.NoError(l, failing.Start())
 	var text []byte
 	for chunk := make([]byte, 1000); !bytes.Contains(text, []byte("Press Enter")); {
 		n, err := reported.Read(chunk)
-		l.check(err)
+		must.NoError(l, err)
 		text = append(text, chunk[:n]...)
 	}
 	if _, err := io.WriteString(enter, "\n"); err != nil || failing.Wait() == nil || !bytes.Contains(text, []byte("Error:")) {
@@ -326,7 +321,7 @@ func TestWebUIReadsParquetLocallyAndCSVRemotely(t *testing.T) {
 	}
 	var file bytes.Buffer
 	l := newLaptop(t).start("caucus", "serve", "--token-file", "token") // the page cannot change a node with --token-file
-	l.check(parquet.Write(&file, []flower{{1.4, "setosa"}, {6, "virginica"}}))
+	must.NoError(l, parquet.Write(&file, []flower{{1.4, "setosa"}, {6, "virginica"}}))
 	l.want(200, `"csv":"petal_length,species\n1.4,setosa\n6,virginica\n"`, "POST /table/a:b.parquet", file.String())
 	l.want(200, `"rows":2`, "POST /evaluate/a.parquet?label=species", file.String())
 	for _, route := range []string{"POST /table/", "POST /evaluate/"} {

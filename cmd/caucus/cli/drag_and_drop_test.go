@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"caucus/internal/must"
 )
 
 func TestDragAndDropOfTableReusesItsNode(t *testing.T) {
@@ -20,12 +22,12 @@ func TestDragAndDropOfTableReusesItsNode(t *testing.T) {
 		}
 	}
 	table, moved := filepath.Join(l.home, "ship.csv"), filepath.Join(l.home, "moved.csv")
-	l.check(os.WriteFile(table, []byte(ship(50)), 0o600))
+	must.WriteFile(l, table, ship(50))
 	id := l.start("clicked", table).members().Members[0].ID
 	wantFromClick("Browser: "+l.url, table)
 
 	l.kill()
-	l.check(os.Rename(table, moved))
+	must.NoError(l, os.Rename(table, moved))
 	wantFromClick("Drop your table")
 	if l.start("clicked", moved).members().Members[0].ID != id {
 		t.Error("the moved table starts another node")

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"image"
 	"image/png"
-	"log/slog"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -20,6 +19,7 @@ import (
 	"caucus/ml/dataset"
 	"caucus/ml/train"
 	"caucus/node"
+	"caucus/node/nodetest"
 )
 
 // codes clear the screen in two ways, and begin a title for the window. Then they try to add a line.
@@ -27,13 +27,10 @@ const codes = "\x1b[2J\u009b2J\x1b]title\a\nforged"
 
 func startNode(t *testing.T, name string, table *dataset.Dataset, join ...identity.Link) *node.Node {
 	model := must.Value(train.New(t.Context(), table, train.Options{Kind: "tree"}))
-	n := must.Value(node.Start(t.Context(), node.Config{
+	return nodetest.Start(t, node.Config{
 		Name: name, Model: model, Table: table, Groups: centroids.FromDataset(table, 0, model.Card()), Join: join,
-		Listen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler), Version: version(),
-	}))
-	t.Cleanup(func() { n.Close() })
-	must.NoError(t, <-n.Joined())
-	return n
+		Version: version(),
+	})
 }
 
 // printsNoCodes runs commands. Each must show the text around the codes.

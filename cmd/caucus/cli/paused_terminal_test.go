@@ -9,18 +9,20 @@ import (
 	"regexp"
 	"testing"
 	"time"
+
+	"caucus/internal/must"
 )
 
 func TestNoChangeWaitsForAPausedTerminal(t *testing.T) {
 	t.Parallel()
 	l := newLaptop(t)
 	screen, output, err := os.Pipe()
-	l.check(err)
+	must.NoError(l, err)
 	defer screen.Close()
 	defer output.Close()
 	l.program = exec.Command("caucus", "serve")
 	l.program.Env, l.program.Stdout, l.program.Stderr = l.env, output, output
-	l.check(l.program.Start())
+	must.NoError(l, l.program.Start())
 	defer time.AfterFunc(3*time.Minute, func() { screen.Close() }).Stop() // ends a program that hangs
 	link := regexp.MustCompile(`Page: (\S+)/#password=(\S+)`)
 	for lines := bufio.NewScanner(screen); l.url == "" && lines.Scan(); {

@@ -13,7 +13,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"caucus/internal/must"
 	"caucus/ml/train"
@@ -79,20 +78,18 @@ func (w workspace) run(t *testing.T, script string) []byte {
 
 func (w workspace) serve(t *testing.T, name, args string) {
 	node := w.command("exec caucus serve --model tree --listen 127.0.0.1:0 --name " + name + " " + args + " >" + name + ".log 2>&1")
-	must.Value(0, node.Start())
+	must.NoError(t, node.Start())
 	t.Cleanup(func() {
 		node.Process.Kill()
 		node.Wait()
 	})
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
+	must.Eventually(t, func() error {
 		log, _ := os.ReadFile(w.path(name + ".log"))
-		if bytes.Contains(log, []byte("You are in")) {
-			return
+		if !bytes.Contains(log, []byte("You are in")) {
+			return fmt.Errorf("%s does not start: %s", name, log)
 		}
-		if time.Now().After(deadline) {
-			t.Fatalf("%s does not start: %s", name, log)
-		}
-	}
+		return nil
+	})
 }
 
 func newWorkspace(t *testing.T) workspace {

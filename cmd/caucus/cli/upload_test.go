@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/node/api"
 )
 
@@ -45,14 +46,14 @@ func TestOversizedUploadIsRefusedAtItsStart(t *testing.T) {
 	for _, route := range []string{"/evaluate/a.csv", "/labels/table/a.csv"} {
 		for password, want := range map[string]string{l.password: "the limit of 512 MB", "": "needs the password"} {
 			connection, err := net.Dial("tcp", strings.TrimPrefix(l.url, "http://"))
-			l.check(err)
+			must.NoError(l, err)
 			defer connection.Close()
 			const head = "POST %s HTTP/1.1\r\nHost: ana.test\r\nAuthorization: Bearer %s\r\nContent-Length: %d\r\n\r\n"
 			fmt.Fprintf(connection, head, route, password, api.MaxTest+1)
 			go connection.Write(make([]byte, 1<<20)) // net/http reads a little before it replies
-			l.check(connection.SetDeadline(time.Now().Add(time.Minute)))
+			must.NoError(l, connection.SetDeadline(time.Now().Add(time.Minute)))
 			reply, err := http.ReadResponse(bufio.NewReader(connection), nil)
-			l.check(err)
+			must.NoError(l, err)
 			if text, _ := io.ReadAll(reply.Body); !strings.Contains(string(text), want) {
 				t.Errorf("%s: got %s, want %s", route, text, want)
 			}
@@ -70,7 +71,7 @@ func TestLongSortedTableIsLabelledBySample(t *testing.T) {
 	l := newLaptop(t).start("caucus", "serve")
 	l.want(200, "230000 of 250000 rows exceed", "POST /labels/table/a.csv", rows.String())
 	stored, err := os.ReadFile(filepath.Join(l.home, "nodes", "node", "labels.jsonl"))
-	l.check(err)
+	must.NoError(l, err)
 	if last := strings.Count(string(stored), "virginica"); last < 3600 || last > 4400 {
 		t.Errorf("%d of 20,000 rows are from the last fifth of the table", last)
 	}
@@ -80,8 +81,8 @@ func TestOversizedFileIsRefusedUnread(t *testing.T) {
 	t.Parallel()
 	l := newLaptop(t).start("caucus", "serve")
 	path := filepath.Join(l.home, "large.csv")
-	l.check(os.WriteFile(path, nil, 0o600))
-	l.check(os.Truncate(path, api.MaxTest+1))
+	must.WriteFile(l, path, "")
+	must.NoError(l, os.Truncate(path, api.MaxTest+1))
 	for _, name := range []string{"evaluate", "label"} {
 		command := exec.Command("caucus", name, path)
 		command.Env = l.env

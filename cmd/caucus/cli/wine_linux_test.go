@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"caucus/cluster/state"
+	"caucus/internal/must"
 )
 
 func TestWindowsBinaryUnderWine(t *testing.T) {
@@ -67,10 +68,10 @@ func newWindows(t *testing.T) windowsLaptop {
 		t.Fatalf("go build: %v\n%s", err, reported)
 	}
 	for _, name := range []string{"chrome.exe", "explorer.exe", "rundll32.exe"} {
-		w.check(os.Link(filepath.Join(bin, "browser.exe"), filepath.Join(bin, name)))
+		must.NoError(w, os.Link(filepath.Join(bin, "browser.exe"), filepath.Join(bin, name)))
 	}
 
-	w.check(os.Mkdir(filepath.Join(w.home, "wine"), 0o700))
+	must.NoError(w, os.Mkdir(filepath.Join(w.home, "wine"), 0o700))
 	w.run("wineserver", "-p60") // stays between our commands
 	t.Cleanup(func() {
 		w.run("wineserver", "-k") // ends the programs of this WINEPREFIX
@@ -88,7 +89,7 @@ func newWindows(t *testing.T) windowsLaptop {
 func (w windowsLaptop) run(command ...string) string {
 	w.Helper()
 	output, err := os.CreateTemp(w.home, "output")
-	w.check(err)
+	must.NoError(w, err)
 	defer output.Close()
 	cmd := exec.Command(command[0], command[1:]...)
 	cmd.Env, cmd.Dir, cmd.Stdout, cmd.Stderr = w.env, w.home, output, output
@@ -121,6 +122,6 @@ func (w windowsLaptop) uploadsIn(part string) string {
 
 func (w windowsLaptop) write(path, text string) {
 	w.Helper()
-	w.check(os.MkdirAll(filepath.Dir(path), 0o700))
-	w.check(os.WriteFile(path, []byte(text), 0o600))
+	must.NoError(w, os.MkdirAll(filepath.Dir(path), 0o700))
+	must.WriteFile(w, path, text)
 }

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -29,8 +28,8 @@ func TestStudentsOwnTestKeepsTeachersLeaderboard(t *testing.T) {
 		l.addStudents(2)
 		student, lines := l.students[0], bytes.SplitAfter(loans(340), []byte("\n"))
 		test := filepath.Join(student.Home, "test.csv")
-		l.check(os.WriteFile(test, slices.Concat(slices.Delete(lines, 1, 301)...), 0o600))
-		l.check(student.Serve("--name", student.Name, "--test", test))
+		must.WriteFile(l, test, slices.Concat(slices.Delete(lines, 1, 301)...))
+		must.NoError(l, student.Serve("--name", student.Name, "--test", test))
 		time.Sleep(time.Minute)
 		for i, p := range l.pages {
 			if board := p.board.Load(); board == nil || !strings.HasPrefix(board.Keeper, "teacher") {
@@ -49,7 +48,7 @@ func TestWebUIsKeepUpdatingAfterTeacherChangesModel(t *testing.T) {
 		l.addStudents(2)
 		l.addPhones(1)
 		_, err := laptop.Call[api.Setup](l.teacher, "PATCH /settings", api.Settings{Model: new("tree")})
-		l.check(err)
+		must.NoError(l, err)
 		time.Sleep(30 * time.Second)
 		l.allTry(2)
 		l.checkDelay()

@@ -5,7 +5,6 @@ package laptop_test
 import (
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -50,16 +49,11 @@ func newLesson(t *simulation.T, rows int) *lesson {
 	l.teacher.MoveHome()
 	l.tunnel = l.teacher.OpenTunnel(5001)
 	table := filepath.Join(l.teacher.Home, "loans.csv")
-	l.check(os.WriteFile(table, loans(rows), 0o600))
-	l.check(l.teacher.Serve(table, "--hand-out", "--model", "bayes"))
+	must.WriteFile(l, table, loans(rows))
+	must.NoError(l, l.teacher.Serve(table, "--hand-out", "--model", "bayes"))
 	l.pages = append(l.pages, openPage(t, l.teacher.Browser, l.teacher.URL, l.teacher.Password))
 	time.Sleep(10 * time.Second)
 	return l
-}
-
-func (l *lesson) check(err error) {
-	l.Helper()
-	must.NoError(l, err)
 }
 
 // loans makes up a table with six numeric features, two categorical ones, and the target.
@@ -87,12 +81,12 @@ func (l *lesson) sendHome(h *simulation.Host) {
 
 func (l *lesson) addStudents(n int) {
 	team, err := l.teacher.API().Members(l.Context())
-	l.check(err)
+	must.NoError(l, err)
 	for range n {
 		student := laptop.New(l.T, fmt.Sprint("student", len(l.students)))
 		l.sendHome(student.Host)
 		next := time.After(10 * time.Second)
-		l.check(student.Serve("--join", team.JoinLink, "--name", student.Name, "--model", "bayes"))
+		must.NoError(l, student.Serve("--join", team.JoinLink, "--name", student.Name, "--model", "bayes"))
 		l.students = append(l.students, student)
 		l.pages = append(l.pages, openPage(l.T, student.Browser, student.URL, student.Password))
 		<-next
@@ -126,7 +120,7 @@ func (l *lesson) allTry(try int) {
 			time.Sleep(100 * time.Millisecond)
 		}
 		l.slowest = max(l.slowest, time.Since(clicked))
-		l.check(<-changed)
+		must.NoError(l, <-changed)
 		time.Sleep(25*time.Second - time.Since(clicked))
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"caucus/bench/goal"
+	"caucus/internal/must"
 	"caucus/tests/simulation"
 	"caucus/tests/simulation/laptop"
 )
@@ -55,7 +56,7 @@ func (l *lesson) allAsk() {
 	row := []any{40, 3000, 9000, 5, 24, 1, "office", "owned"}
 	for _, student := range l.students {
 		_, err := laptop.Call[any](student, "POST /consensus", map[string]any{"features": row, "wait": "all"})
-		l.check(err)
+		must.NoError(l, err)
 		time.Sleep(8 * time.Second)
 	}
 }
@@ -68,5 +69,5 @@ func (l *lesson) drawMap() {
 		rows = append(rows, []any{40, 1500 + 60*(i%side), 4000 + 200*(i/side), 5, 24, 1, "office", "owned"})
 	}
 	_, err := laptop.Call[any](l.students[0], "POST /consensus", map[string]any{"instances": rows, "show": true})
-	l.check(err)
+	must.NoError(l, err)
 }

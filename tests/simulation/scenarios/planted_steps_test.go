@@ -72,24 +72,20 @@ func (p *planted) begin(seed string) {
 	p.ana = p.person("ana")
 	p.table = drawTable(random, personColumn, "secret", 1100+random.IntN(900))
 	p.table.plant()
-	p.write(p.ana.path("own"), p.table.csv(p.table.rows, false))
-	p.write(p.configPath(), "model: linear\n")
+	must.WriteFile(p.t, p.ana.path("own"), p.table.csv(p.table.rows, false))
+	must.WriteFile(p.t, p.configPath(), "model: linear\n")
 	p.args = []string{p.ana.path("own"), "--config", p.configPath(), "--drop=ward"}
 	p.secret = plantedSecrets{budgets: 1, left: map[string]map[string]bool{}, consents: map[string]consent{}}
 	for _, name := range []string{"bo", "cy"} {
 		mate := p.person(name)
 		theirs := drawTable(random, personColumn, name, 200)
-		p.write(mate.path("own"), theirs.csv(theirs.rows, false))
+		must.WriteFile(p.t, mate.path("own"), theirs.csv(theirs.rows, false))
 		must.NoError(p.t, mate.Serve(mate.path("own"), "--name", name, "--model=linear", "--labels-from=members", "--person=none"))
 		p.members(mate)
 	}
 }
 
 func (p *planted) configPath() string { return filepath.Join(p.ana.folder, "node.yaml") }
-
-func (p *planted) write(path, text string) {
-	must.WriteFile(p.t, path, text)
-}
 
 // settingsIn returns the settings of a step, with links for names.
 func (p *planted) settingsIn(words []string) settings {
@@ -125,7 +121,7 @@ func (p *planted) typeCommand(words []string) {
 }
 
 func (p *planted) configure(words []string) {
-	p.write(p.configPath(), fmt.Sprintf("model: linear\njoin: [%q]\n", p.person(words[0]).link))
+	must.WriteFile(p.t, p.configPath(), fmt.Sprintf("model: linear\njoin: [%q]\n", p.person(words[0]).link))
 	p.typeCommand(nil)
 }
 
@@ -152,7 +148,7 @@ func (p *planted) click(words []string) {
 
 func (p *planted) edit(words []string) {
 	p.table.edit(words[0])
-	p.write(p.ana.path("own"), p.table.csv(p.table.rows, false))
+	must.WriteFile(p.t, p.ana.path("own"), p.table.csv(p.table.rows, false))
 }
 
 func (p *planted) label([]string) {
