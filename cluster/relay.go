@@ -31,14 +31,32 @@ func (c *Cluster) SoleRelay() (relay Member, ok bool) {
 	return relay, len(c.others(isBehindRelay)) > 0
 }
 
-// SoleRelayNamed returns the SoleRelay, if that is the other member with this name or ID.
-func (c *Cluster) SoleRelayNamed(nameOrID string) (relay Member, ok bool) {
-	relay, ok = c.SoleRelay()
-	if !ok {
+// IsOnlyRelay reports whether the removal of a member may cut others off: it has a tunnel, this node has no other that
+// it can use, and some member has no direct session. That member, and the relay, may be offline.
+func (r *Remover) IsOnlyRelay(nameOrID string) (relay Member, ok bool) {
+	relay, err := r.find(nameOrID)
+	if err != nil || r.config.Public() != "" {
 		return Member{}, false
 	}
-	named, err := c.Remover.find(nameOrID)
-	return relay, err == nil && named.ID == relay.ID
+	hasTunnel := relay.hasTunnel()
+	if relay.URL == "" { // it has not been online since this node started
+		hasTunnel = slices.ContainsFunc(r.roster.addresses(relay.ID), reach.IsTunnel)
+	}
+	connected := r.sessions.Peers()
+	var isNeeded bool
+	for _, m := range r.roster.all() {
+		via, isConnected := connected[m.ID]
+		isDirect := isConnected && via == "" && !m.Left
+		switch {
+		case m.ID == relay.ID:
+		case !isDirect:
+			isNeeded = true
+			hasTunnel = hasTunnel || m.lastRelay == relay.ID
+		case m.hasTunnel():
+			return Member{}, false
+		}
+	}
+	return relay, hasTunnel && isNeeded
 }
 
 // LostRelay returns an offline member through whose tunnel this node has last reached others, and the names of those

@@ -42,7 +42,7 @@ func (s *Server) members(c *gin.Context) (any, error) {
 
 // removalWarning returns a warning if the removal of a member would cut others off, or "".
 func (s *Server) removalWarning(nameOrID string) string {
-	relay, ok := s.Team.Cluster.SoleRelayNamed(nameOrID)
+	relay, ok := s.Team.Cluster.Remover.IsOnlyRelay(nameOrID)
 	if !ok {
 		return ""
 	}

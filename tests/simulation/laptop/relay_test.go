@@ -107,9 +107,14 @@ func TestRemovalWarnsOnlyOfTheSoleRelay(t *testing.T) {
 	for _, test := range []struct {
 		name, removed   string
 		hasSecondTunnel bool
+		stopped         []int
+		isRestarted     bool // the remover is
 		isWarned        bool
 	}{
 		{name: "the only relay", removed: "ana", isWarned: true},
+		{name: "while the others are offline", removed: "ana", stopped: []int{2, 3}, isWarned: true},
+		{name: "while it is offline", removed: "ana", stopped: []int{0}, isWarned: true},
+		{name: "on the next day", removed: "ana", stopped: []int{2, 3, 0}, isRestarted: true, isWarned: true},
 		{name: "a member behind it", removed: "cy"},
 		{name: "one of two relays", removed: "ana", hasSecondTunnel: true},
 	} {
@@ -117,6 +122,14 @@ func TestRemovalWarnsOnlyOfTheSoleRelay(t *testing.T) {
 			h := newHomes(t, "bo", "cy", "di")
 			if test.hasSecondTunnel {
 				h.openTunnel(h.members[3])
+			}
+			for _, i := range test.stopped {
+				h.members[i].Stop()
+				time.Sleep(2 * time.Minute)
+			}
+			if test.isRestarted {
+				h.members[1].Stop()
+				mustServe(t, h.members[1])
 			}
 			bo := h.members[1].API()
 			before, err := bo.MembersBeforeRemoving(t.Context(), test.removed)
