@@ -57,7 +57,7 @@ func (s UploadReader) predictUpload(c *gin.Context) (any, error) {
 		s.server.ServeFeeds(c, func(ctx context.Context, send func(string, any) bool) {
 			u := newUpload(file, c.Query("sheet"), card, func(rows api.PredictedRows) { send("rows", rows) })
 			u.in.images.shortenNames = s.files.StripDir
-			result, err := s.predictRows(ctx, c, u)
+			result, err := s.runUpload(ctx, c, u)
 			result.Problem = s.problemOf(err)
 			result.Notes = s.files.StripDirs(result.Notes)
 			send("result", result)
@@ -66,8 +66,8 @@ func (s UploadReader) predictUpload(c *gin.Context) (any, error) {
 	})
 }
 
-// predictRows opens and runs an upload. The result has its notes even after an error.
-func (s UploadReader) predictRows(ctx context.Context, c *gin.Context, u *upload) (api.PredictedFile, error) {
+// runUpload opens and runs an upload. The result has its notes even after an error.
+func (s UploadReader) runUpload(ctx context.Context, c *gin.Context, u *upload) (api.PredictedFile, error) {
 	if err := s.inTurn(c, func() error { return u.in.open(nil) }); err != nil {
 		return api.PredictedFile{Noted: api.NewNoted(u.in.notes)}, err
 	}
