@@ -103,3 +103,13 @@ func TestTheGoClientNeedsFewModules(t *testing.T) {
 		t.Errorf("node/api needs %v, want at most 6 modules", modules)
 	}
 }
+
+func TestProgramLinksNoTestHelper(t *testing.T) {
+	t.Parallel()
+	linked := strings.Fields(goList(t, "-deps", "./cmd/caucus"))
+	for _, helper := range []string{"caucus/internal/must", "caucus/ml/modeltest", "caucus/node/nodetest"} {
+		if slices.Contains(linked, helper) {
+			t.Errorf("the program imports %s, which is only for tests", helper)
+		}
+	}
+}

@@ -23,6 +23,7 @@ var mayWrite = map[string]string{
 	"node/addon/batch/journal.go":            "a journal beside the predictions, never over another file",
 	"cmd/caucus/agent/token.go":              "a new --token-file, never over another file",
 	"cluster/state/replace.go":               "the atomic write itself",
+	"internal/must/must.go":                  "files of tests; see TestProgramLinksNoTestHelper",
 	"python/caucus/_pool.py":                 "a loaded model, in a new temporary folder",
 	"cluster/machine/machine.go":             "state",
 	"cmd/caucus/cli/probe.go":                "state",
