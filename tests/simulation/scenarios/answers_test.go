@@ -67,13 +67,14 @@ func (s *scenario) consensus(p *person, colour string, here bool) (api.Consensus
 	if !p.hasTable() {
 		q.Features = &api.Features{List: ml.Row{ml.Number(5), ml.Number(3), ml.Number(1), ml.Number(0)}}
 	}
+	barred := p.barred()
 	answer, err := laptop.Call[api.Consensus](p.Laptop, "POST /consensus", q)
 	if err != nil && p.Runs() {
 		s.broken("a question gets no answer", "%s: %v", p.Name, err)
 	}
 	team, ok := s.members(p)
 	if ok && err == nil {
-		s.noteRound(p, answer, team, here || p.settings.isOn("here"))
+		s.noteRound(p, answer, team, barred, here || p.settings.isOn("here"))
 	}
 	if !ok || err != nil || !p.hasTable() {
 		return answer, false

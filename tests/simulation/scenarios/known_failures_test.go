@@ -541,3 +541,22 @@ func TestARemovedMemberReturnsWithSendRows(t *testing.T) {
 		bo clicks join=ana
 	`)
 }
+
+func TestBarredMemberGetsNoRoundAfterTheSplitEnds(t *testing.T) {
+	play(t, `
+		bo lags cy 250ms
+		cy lags ana 2ms
+		ana types data=own hand-out=true
+		bo types join=ana
+		cy types join=bo
+		cy is-killed
+		ana clicks yes
+		ana removes bo
+		bo types
+		cy types
+		cy removes ana
+		all calm
+		bo leaves
+		ana clicks join=bo yes
+	`)
+}

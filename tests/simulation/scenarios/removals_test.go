@@ -65,6 +65,9 @@ func (s *scenario) removeMember(p, victim *person, keepOffline bool) ([]removal,
 	if s.isRacing { // the rights may depend on the other removal
 		return []removal{r}, err
 	}
+	if !r.isVoid {
+		s.checkNobodyIsDroppedSilently(r, before, reply)
+	}
 	r.listed = s.rightlyListed(r)
 	for _, other := range met {
 		if keepOffline && !r.isVoid && !slices.Contains(r.listed, other.Name) {
@@ -72,6 +75,17 @@ func (s *scenario) removeMember(p, victim *person, keepOffline bool) ([]removal,
 		}
 	}
 	return []removal{r}, err
+}
+
+// checkNobodyIsDroppedSilently checks that a removal's reply names each member that the remover has met and still
+// listed, unless that member stays.
+func (s *scenario) checkNobodyIsDroppedSilently(r removal, before api.Members, reply api.Removed) {
+	named := slices.Concat(r.listed, reply.Unconfirmed, reply.LockedOut)
+	for other := range r.by.met {
+		if other != r.victim && knows(before, other) && !slices.Contains(named, other.Name) {
+			s.broken("a removal drops a member without naming it", "%s omits %s", r.by.Name, other.Name)
+		}
+	}
 }
 
 // rightlyListed returns the members of a removal's list that had a right to the token that it replaced.
@@ -259,6 +273,15 @@ func TestMissedRemovals(t *testing.T) {
 			di stops
 			ana expels cy
 			di resumes`,
+		"a member is invited again while the remover sleeps": `
+			di stops
+			ana expels cy
+			bo stops
+			di follows ana
+			di stops
+			bo resumes
+			all wait 30s
+			bo expels ed keeping`,
 		"start lines are repeated": `
 			cy moves-to 1
 			ana expels cy

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"caucus/cluster/replog"
+	"caucus/cluster/state"
 	"caucus/node/api"
 )
 
@@ -22,8 +23,25 @@ type round struct {
 	excluded []*person // those who must never get it
 }
 
-// noteRound records who must get a round, and who must not. team is the asker's list of members after the reply.
-func (s *scenario) noteRound(p *person, answer api.Consensus, team api.Members, isPrivate bool) {
+// barred returns the names of the members to which a split forbids p's node to send anything.
+func (p *person) barred() (names []string) {
+	type dispute struct {
+		Theirs  struct{ Name string }
+		Settled bool
+	}
+	const file state.File[struct{ Disputes []dispute }] = "membership.json"
+	for _, d := range file.LoadOrZero(state.Dir(filepath.Join(p.Home, "nodes", p.Name))).Disputes {
+		if !d.Settled {
+			names = append(names, d.Theirs.Name)
+		}
+	}
+	return names
+}
+
+// noteRound records who must get a round, and who must not. team is the asker's list of members after the reply, and
+// barredBefore the result of person.barred before the request.
+func (s *scenario) noteRound(p *person, answer api.Consensus, team api.Members, barredBefore []string, isPrivate bool) {
+	barredAfter := p.barred()
 	r := round{id: answer.Round, asker: p, time: time.Now()}
 	if isPrivate {
 		p.neverSent = append(p.neverSent, r.id)
@@ -35,9 +53,14 @@ func (s *scenario) noteRound(p *person, answer api.Consensus, team api.Members, 
 		hasVote := slices.ContainsFunc(answer.Votes, func(v api.Vote) bool { return v.Name == other.Name })
 		isMissing := slices.Contains(answer.Missing, other.Name)
 		isKnown := isListed || hasVote || isMissing || p.mayHaveLostWrites || strings.Contains(string(contacts), `"`+other.Name+`"`)
+		wasBarred := slices.Contains(barredBefore, other.Name)
+		isBarred := slices.Contains(barredAfter, other.Name)
 		switch {
+		case wasBarred && isBarred && !p.mayHaveLostWrites: // the reply names it as missing nonetheless
+			r.excluded = append(r.excluded, other)
 		case other != p && (isPrivate || !isKnown && other.storedToken() != p.token()):
 			r.excluded = append(r.excluded, other)
+		case wasBarred || isBarred: // it is unknown whether the bar held when the round was shared
 		case isShared && (isListed && hasVote || isMissing):
 			r.audience = append(r.audience, other)
 		}
