@@ -50,18 +50,24 @@ func showRemoved(r api.Removed) {
 	if r.Note != "" {
 		fmt.Printf("\n%s To do so, start your node without it in --with.\n", clean(r.Note))
 	}
+	kept := "These get it when they return"
+	unconfirmed := "Send it to those who were not reached"
+	if r.Warning != "" { // without the relay, this link may not get them in
+		kept = "These stay in the team"
+		unconfirmed = "These were not reached"
+	}
 	if len(r.Kept) > 0 {
-		fmt.Printf("\nThese get it when they return: %s\n", clean(strings.Join(r.Kept, ", ")))
+		fmt.Printf("\n%s: %s\n", kept, clean(strings.Join(r.Kept, ", ")))
 	}
 	if len(r.Unconfirmed) > 0 {
-		fmt.Printf("\nSend it to those who were not reached: %s\n", clean(strings.Join(r.Unconfirmed, ", ")))
-	}
-	if len(r.LockedOut) > 0 {
-		const text = "\nThese stay locked out: %s. If a teammate has invited one of them again, send it the new link.\n"
-		fmt.Printf(text, clean(strings.Join(r.LockedOut, ", ")))
+		fmt.Printf("\n%s: %s\n", unconfirmed, clean(strings.Join(r.Unconfirmed, ", ")))
 	}
 	if r.Warning != "" {
 		fmt.Printf("\n%s\n", clean(r.Warning))
+	}
+	if len(r.LockedOut) > 0 {
+		const text = "\nThese stay locked out: %s. Send the new link to any whom a teammate has invited again.\n"
+		fmt.Printf(text, clean(strings.Join(r.LockedOut, ", ")))
 	}
 	if len(r.Incompatible) > 0 {
 		fmt.Printf("\n%s\n", outOfReach(r.Incompatible, r.Name))

@@ -47,10 +47,15 @@ async function confirmRemoval(member, offline, warning) {
 function describeRemoval({ name, unconfirmed, kept, locked_out: lockedOut, incompatible, note, warning }) {
   let text = `${name} is removed.`;
   if (note) text += ` ${note}`;
-  if (kept?.length) text += ` ${kept.join(", ")} will get the new join link automatically.`;
-  if (unconfirmed?.length) text += ` Send the new join link to ${unconfirmed.join(", ")}: they did not get it.`;
-  if (lockedOut?.length) text += ` These stay locked out: ${lockedOut.join(", ")}. If a teammate has invited one of them again, send it the new link.`;
-  if (warning) text += ` ${warning}`;
+  if (warning) { // without the relay, the new link may not get them in
+    if (kept?.length) text += ` These stay in the team: ${kept.join(", ")}.`;
+    if (unconfirmed?.length) text += ` These were not reached: ${unconfirmed.join(", ")}.`;
+    text += ` ${warning}`;
+  } else {
+    if (kept?.length) text += ` ${kept.join(", ")} will get the new join link automatically.`;
+    if (unconfirmed?.length) text += ` Send the new join link to ${unconfirmed.join(", ")}: they did not get it.`;
+  }
+  if (lockedOut?.length) text += ` These stay locked out: ${lockedOut.join(", ")}. Send the new link to any whom a teammate has invited again.`;
   if (incompatible?.length) text += ` ${outOfReach(incompatible, name)}`;
   return text;
 }
