@@ -560,3 +560,10 @@ func TestBarredMemberGetsNoRoundAfterTheSplitEnds(t *testing.T) {
 		ana clicks join=bo yes
 	`)
 }
+
+func TestEmptyDropBesideLinkLiftsNothing(t *testing.T) {
+	play(t, `
+		ana types data=shared drop=true
+		ana types drop=false join=nowhere
+	`)
+}

@@ -130,6 +130,9 @@ func (s *scenario) typeCommand(p *person, words []string) {
 	s.checkSent(p, p.settings)
 	asked, saysYes := s.wish(p, words)
 	args, mustWork := s.commandLine(p, asked), s.mustWork(p, asked, saysYes)
+	if asked["drop"] == "false" && asked["join"] != "" { // the flag may be the inviter's, so it must lift nothing
+		delete(asked, "drop")
+	}
 	if asked["join"] == nowhere { // with new settings, the node stays away from its team
 		s.forget(p)
 	}
