@@ -171,5 +171,7 @@ func (s *scenario) isSettled(p *person, team api.Members) bool {
 	ownerIsAway := slices.ContainsFunc(sortedKeys(labels.Given), func(name string) bool { return !slices.Contains(online(team), name) })
 	isWaiting := p.isEdited || p.hasNewMail || team.NewTable != ""
 	isHalfRemoved := team.LinkOutdated && len(online(team)) > 1 // its remover has crashed, and only old sessions go on
-	return !isWaiting && !isHalfRemoved && p.unsure == nil && !(p.settings["labels-from"] == "members" && ownerIsAway)
+	// A start with --data keeps a joining node from its old team even for the old table, and the next start does not.
+	isKeptAway := p.isJoining && p.settings["data"] != "" && len(online(team)) == 1 && len(team.Absent) > 0
+	return !isWaiting && !isHalfRemoved && !isKeptAway && p.unsure == nil && !(p.settings["labels-from"] == "members" && ownerIsAway)
 }

@@ -567,3 +567,17 @@ func TestEmptyDropBesideLinkLiftsNothing(t *testing.T) {
 		ana types drop=false join=nowhere
 	`)
 }
+
+func TestRestartMayReturnJoiningNodeToItsOldTeam(t *testing.T) {
+	play(t, `
+		all have numbers
+		ana types data=own model=tree
+		bo types data=own join=ana model=tree
+		all calm
+		ana types data=other join=nowhere yes
+		ana types data=own
+		all calm
+		ana types
+		all calm
+	`)
+}
