@@ -9,6 +9,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"caucus/internal/must"
 	"caucus/ml/dataset"
 )
 
@@ -21,8 +22,13 @@ func TestElevenVotesAndExplanationFitOnScreen(t *testing.T) {
 	p := open(t, nodes[0].WebUILink())
 	p.do(chromedp.EmulateViewport(1280, 720))
 	p.wait(`document.querySelectorAll("#members tbody tr").length === 11`)
-	p.predict()
-	p.wait(`document.querySelectorAll("#votes .sure").length === 11`)
+	must.Eventually(t, func() error { // on a busy machine, one of so many nodes may miss the vote's timeout
+		p.predict()
+		if votes := p.eval(`document.querySelectorAll("#votes .sure").length`); votes != "11" {
+			return fmt.Errorf("the page shows %s votes, want 11", votes)
+		}
+		return nil
+	})
 	p.ready()
 	for _, part := range []string{"#ask", "#votes tbody tr:last-child", "#why", "#map-area"} {
 		p.wait(onScreen(part))
