@@ -130,7 +130,9 @@ func TestAnotherTableAsksFirstAndIsNotHandedOut(t *testing.T) {
 	teacher.keys(kb.Enter)
 	teacher.press("#confirm .primary", kb.Enter)
 	teacher.seeTask("predicts kind")
-	teacher.see("#data-now", "No rows leave now. Earlier ones went to ana")
+	// The recipients are sorted by their ids, and ana's is random.
+	const recipients = "ana and holders of the join link|holders of the join link and ana"
+	teacher.wait(`/No rows leave now. Earlier ones went to (` + recipients + `),/.test(document.getElementById("data-now").textContent)`)
 	teacher.wait(`!document.querySelector("#switch-hand-out input").checked`)
 }
 
