@@ -200,7 +200,7 @@ func TestReducedMotionShowsTheSameWithoutMovement(t *testing.T) {
 	p.see("#node", "Team of 3")
 	p.ready()
 	p.watchTeam()
-	p.click("#network-predict")
+	p.press("#network-predict", kb.Enter)
 	predictOn(t, nodes[1])
 	p.wait(`document.querySelectorAll(".peer > .peer-vote").length === 3 && ` + has(".peer .diamond"))
 	p.holds(`packets.length === 0 && document.getAnimations().length === 0`)

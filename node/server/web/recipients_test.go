@@ -10,6 +10,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/chromedp/chromedp/kb"
+
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/node"
@@ -90,7 +92,7 @@ func TestPrivateRowStaysAfterUnticking(t *testing.T) {
 	p.pick("#for", "anyone")
 	p.idle()
 	p.click("#to-team")
-	p.click("#network-predict")
+	p.press("#network-predict", kb.Enter)
 	p.see("#network-said", "predict")
 	bo.expectNone(t, planted, "unticking")
 
@@ -112,7 +114,7 @@ func TestTypedRowDoesNotReachALaterMember(t *testing.T) {
 	p.see("#outdated", "changed")
 	p.click("#why summary")
 	p.click("#to-team")
-	p.click("#network-predict")
+	p.press("#network-predict", kb.Enter)
 	p.see("#network-said", "predict")
 	p.click("#to-ask")
 	p.click("#random")
