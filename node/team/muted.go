@@ -14,9 +14,13 @@ func (ids IDs) Has(id identity.ID) bool { return slices.Contains(ids, id) }
 
 // A Verdict records a failed audit, so that the member can be measured again while those who beat it are offline.
 type Verdict struct {
-	Model uint32 `json:"model"` // the member's ModelHash
-	Rival Skill  `json:"rival"` // of the best model that beat it
+	Model   uint32 `json:"model"`             // the member's ModelHash
+	Rival   Skill  `json:"rival"`             // of the best model that beat it
+	Present IDs    `json:"present,omitempty"` // the voters in the audits that it has failed; nil if unknown
 }
+
+// RestsOn reports whether a member may have had a part in the verdict.
+func (v Verdict) RestsOn(id identity.ID) bool { return v.Present == nil || v.Present.Has(id) }
 
 // Skill is the stored form of audit.Skill.
 type Skill struct {

@@ -105,7 +105,7 @@ func (r *Result) mute(audited []audit.Verdict) (muted team.IDs, verdicts map[ide
 		earlier, hasFailed := v.Learned.Verdicts[m.ID]
 		switch {
 		case now.IsBeaten && now.HasQuorum:
-			verdicts[m.ID] = team.Verdict{Model: m.ModelHash(), Rival: team.Skill(now.Rival)}
+			verdicts[m.ID] = r.newVerdict(m, now)
 		case hasFailed && r.stands(m, earlier, now):
 			verdicts[m.ID] = earlier
 		default:
@@ -118,13 +118,26 @@ func (r *Result) mute(audited []audit.Verdict) (muted team.IDs, verdicts map[ide
 	return muted, verdicts
 }
 
-// stands reports whether an earlier verdict against m outlasts an audit that has not confirmed it. It does while the
-// evidence is incomplete, or a faulty member would regain its weight whenever an honest one closes a laptop.
+// newVerdict records that m has failed this audit. If that confirms an earlier verdict, it rests on the voters of both.
+func (r *Result) newVerdict(m *team.Member, now audit.Verdict) team.Verdict {
+	verdict := team.Verdict{Model: m.ModelHash(), Rival: team.Skill(now.Rival)}
+	earlier, hasFailed := r.View.Learned.Verdicts[m.ID]
+	for _, other := range r.View.Known() {
+		if other.CanVote() || hasFailed && earlier.RestsOn(other.ID) {
+			verdict.Present = append(verdict.Present, other.ID)
+		}
+	}
+	slices.Sort(verdict.Present)
+	return verdict
+}
+
+// stands reports whether an earlier verdict against m outlasts an audit that has not confirmed it. It does while part of
+// its evidence is missing, or a faulty member would regain its weight whenever an honest one closes a laptop.
 func (r *Result) stands(m *team.Member, earlier team.Verdict, now audit.Verdict) bool {
 	if !m.CanVote() || m.OtherTask != "" {
 		return true
 	}
-	present, absent := r.attendance()
+	present, absent := r.attendance(earlier)
 	lacksVotes := r.Failed || r.View.Self.IsCrossValidating()
 	switch {
 	case absent == 0 && !lacksVotes:
@@ -138,14 +151,16 @@ func (r *Result) stands(m *team.Member, earlier team.Verdict, now audit.Verdict)
 	return (lacksVotes || !othersAreMajority) && now.IsFarBelow(audit.Skill(earlier.Rival))
 }
 
-// attendance counts the members with this node's task that can vote now, and those that cannot.
-func (r *Result) attendance() (present, absent int) {
+// attendance counts the members with this node's task that can vote now, and those that cannot although the verdict
+// rests on them. Other absent members do not count: they would preserve a verdict of the first few who reconnect after
+// a restart, which the rest has since overruled.
+func (r *Result) attendance(verdict team.Verdict) (present, absent int) {
 	for _, m := range r.View.Known() {
 		switch {
 		case m.OtherTask != "":
 		case m.CanVote():
 			present++
-		default:
+		case verdict.RestsOn(m.ID):
 			absent++
 		}
 	}

@@ -581,3 +581,33 @@ func TestRestartMayReturnJoiningNodeToItsOldTeam(t *testing.T) {
 		all calm
 	`)
 }
+
+// After the restart, bo hears ana and cy first, which gives a quorum against ana. flo's absence must not preserve that.
+func TestFirstTeammatesToReconnectMuteNobodyForGood(t *testing.T) {
+	play(t, `
+		all have numbers ids
+		bo lags di 2ms
+		bo lags ed 120ms
+		cy lags ana 120ms
+		flo lags ed 10ms
+		ana types data=shared model=tree
+		bo types data=shared drop=true join=ana model=linear lend=true labels-from=members
+		cy types data=shared drop=true join=ana model=linear labels-from=members
+		di types data=shared join=ana model=tree
+		ed types data=shared drop=true join=bo model=tree lend=true labels-from=members
+		flo types data=shared join=di model=tree labels-from=members
+		all wait 2s
+		flo clicks send-rows=true
+		bo types lend=false
+		bo types data=other yes
+		all wait 30s
+		bo clicks send-rows=false yes
+		all calm
+		ed types lend=false
+		all wait 1s
+		flo types
+		flo is-killed
+		all calm
+		bo types
+	`)
+}
