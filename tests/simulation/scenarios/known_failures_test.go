@@ -611,3 +611,12 @@ func TestFirstTeammatesToReconnectMuteNobodyForGood(t *testing.T) {
 		bo types
 	`)
 }
+
+func TestAKilledJoinAsksAgainBeforeItHandsOut(t *testing.T) {
+	play(t, `
+		ana crashes-at 7
+		ana types data=own hand-out=true join=nowhere
+		ana types
+		ana types hand-out=true
+	`)
+}

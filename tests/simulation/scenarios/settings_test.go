@@ -161,6 +161,8 @@ func (s *scenario) typeCommand(p *person, words []string) {
 		}
 	case p.unsure.isOn("here") && strings.Contains(err.Error(), "cannot both hand out"): // a killed start has saved it
 		s.note("refused: %v", err)
+	case p.unsure.isOn("hand-out") && p.unsure["join"] != "" && strings.Contains(err.Error(), "To agree, add --hand-out"):
+		s.note("refused: %v", err)
 	case len(asked) == 0 && !p.isEdited && !p.isFull:
 		s.broken("a node does not start as it was", "%s: %v", p.Name, err)
 	case mustWork:
