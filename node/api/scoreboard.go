@@ -20,7 +20,7 @@ type Evaluation struct {
 	Anyone    *Score   `json:"anyone,omitempty" description:"scores of the ensemble without self weight, if they differ"`
 	Mean      *Score   `json:"mean,omitempty" description:"scores of the plain mean of the votes, if there are several"`
 	Members   []Score  `json:"members" description:"scores of each member, sorted by name"`
-	Always    Score    `json:"always" description:"scores of the baseline: always the most common class, or the median"`
+	Always    Score    `json:"always" description:"scores of the baseline: always the most common class, or the mean"`
 	Nobody    int      `json:"nobody" description:"number of rows that no member predicted correctly"`
 	Classes   []string `json:"classes" description:"the classes, in the order of the confusion matrix"`
 	Confusion [][]int  `json:"confusion" description:"the ensemble's confusion matrix, indexed by true class and then by predicted class"`

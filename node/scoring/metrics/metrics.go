@@ -294,13 +294,13 @@ func (b *Accumulator) ClassRows() []int {
 	return slices.SortedFunc(maps.Values(counts), func(a, b int) int { return b - a })
 }
 
-// constantBaseline scores the best constant prediction: the most common label, or the median.
+// constantBaseline scores the best constant prediction: the most common label, or the mean, since RMSE decides.
 func (b *Accumulator) constantBaseline() api.Score {
 	if b.numbers != nil {
-		median := stat.Quantile(0.5, stat.Empirical, slices.Sorted(slices.Values(b.numbers)), nil)
-		p := &scorer{name: "always " + ml.Thousands(ml.Round(median, cmp.Or(b.joint.mean(), median)/10))}
+		mean := stat.Mean(b.numbers, nil)
+		p := &scorer{name: "always " + ml.Thousands(ml.Round(mean, cmp.Or(b.joint.mean(), mean)/10))}
 		for i, x := range b.numbers {
-			p.add(truth{-1, x, i}, 0, median, nil)
+			p.add(truth{-1, x, i}, 0, mean, nil)
 		}
 		return b.score(p, metric.RMSE)
 	}

@@ -174,3 +174,15 @@ func TestRareClassNoteSaysWhichEnsembleItMeans(t *testing.T) {
 		t.Errorf("got %s", got)
 	}
 }
+
+func TestRegressionBaselineHasTheLowestRMSE(t *testing.T) {
+	first := metrics.Ensembles{Joint: func(votes []vote.Ballot) vote.Result { return vote.Result{Number: votes[0].Number} }}
+	m := metrics.New(members[:1], nil, first)
+	for _, target := range []string{"1", "1", "1", "9"} {
+		m.Add(target, []vote.Ballot{{Number: 2}})
+	}
+	baseline := m.Evaluation().Always
+	if got := fmt.Sprintf("%s: %.3f", baseline.Name, baseline.Number.RMSE); got != "always 3.00: 3.464" {
+		t.Errorf("got %s", got)
+	}
+}

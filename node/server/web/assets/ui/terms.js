@@ -10,7 +10,7 @@ const explanations = {
   auc: "Area under the ROC curve. 1 is perfect, and 0.5 is chance.",
   "balanced accuracy": "The mean recall of the classes, so that a rare class counts as much as a common one.",
   "95% ci": "95% confidence interval: how much the score could differ on other rows.",
-  baseline: "The score of always predicting the most common class, or the median.",
+  baseline: "The score of always predicting the most common class, or one average value.",
   weight: "A member\u2019s share in the ensemble prediction.",
   calibrated: "Adjusted so that about 80 of 100 predictions with a probability of 80% are correct.",
   "shapley value": "How much this value moves the prediction away from the base value. It describes the models, and not a cause.",
