@@ -78,6 +78,8 @@ type Options struct {
 
 	IsTable bool `json:"is_table,omitempty" description:"refuse the instances, like a file, if none has a key feature of the node's model, not even as null"`
 
+	Models map[string]string `json:"models,omitempty" description:"for later parts of a table, the models of the earlier replies; a member with another model then does not vote; needs the password"`
+
 	Patient    bool `json:"patient,omitempty" description:"without timeout, wait for slow models as long as allowed"`
 	NoExternal bool `json:"no_external,omitempty" description:"fail with status 409 rather than query a model server or language model"`
 
@@ -201,6 +203,8 @@ type Batch struct {
 	WeightsPending bool `json:"weights_pending,omitempty" description:"the learned weights were not ready, so the same request may give other predictions later; a note says so"`
 
 	Overlap int `json:"overlap,omitempty" description:"like trained, but only if duplicates by chance cannot explain so many"`
+
+	Models map[string]string `json:"models,omitempty" description:"the members that can vote, each with a hash of its model card; needs the password"`
 }
 
 // Result is the ensemble prediction for one row of a batch.

@@ -22,8 +22,6 @@ type Table struct {
 	OwnSpelling   bool         `json:"own_spelling,omitempty" description:"spell the Iris classes as this node's table does, also in labels"`
 	Options
 
-	Models map[string]string `json:"models,omitempty" description:"for later chunks of a file, ensemble.models of the earlier replies; a member with another model then does not vote"`
-
 	// Header and Raw replace CSV, for a node with Card.ColumnarTable. Raw has raw values (see table.FormatRaw), and needs
 	// Forms. The reply then has neither the input's columns nor Doubt.Why.
 	Header []string `json:"-"`

@@ -13,7 +13,7 @@ import (
 
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/consensus/scoredtable"
+	"caucus/node/consensus"
 	"caucus/node/privacy"
 	"caucus/node/team"
 )
@@ -100,7 +100,7 @@ func (s *Server) revision(v *team.View) string {
 		if !m.CanVote() {
 			continue
 		}
-		fmt.Fprintf(h, " %s %s %.2f %t %t", m.ID, scoredtable.ModelHash(m), m.Learned, m.Online, m.IsDown())
+		fmt.Fprintf(h, " %s %s %.2f %t %t", m.ID, consensus.ModelHash(m), m.Learned, m.Online, m.IsDown())
 		if !m.IsBuiltIn() { // another model may return with an equal card
 			fmt.Fprint(h, m.Since.UnixNano())
 		}

@@ -46,7 +46,7 @@ func (s *Server) consensus(c *gin.Context) (any, error) {
 		return nil, nil
 	}
 	if q.Features == nil {
-		batch, err := s.askBatch(c, v, rows, o, q.Quorum)
+		batch, err := s.askBatch(c, v, rows, o, q.Options)
 		if err == nil && isColumnar(c) {
 			return nil, sendColumnar(c, batch)
 		}

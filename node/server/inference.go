@@ -216,7 +216,7 @@ func (s *Server) inferConsensus(c *gin.Context, v *team.View, asked input.Rows, 
 	} else {
 		v = s.awaitStudentsEvaluation(c, v, &o)
 	}
-	batch, err := s.askBatch(c, v, asked, o, given.Quorum)
+	batch, err := s.askBatch(c, v, asked, o, given)
 	if err != nil {
 		return nil, err
 	}

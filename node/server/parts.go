@@ -18,7 +18,7 @@ import (
 
 // askBatch returns the ensemble prediction for many rows. Each part is a round, and must reach the quorum.
 func (s *Server) askBatch(
-	c *gin.Context, v *team.View, rows input.Rows, o consensus.Options, quorum int,
+	c *gin.Context, v *team.View, rows input.Rows, o consensus.Options, given api.Options,
 ) (api.Batch, error) {
 	var batch api.Batch
 	if o.IsTable {
@@ -27,17 +27,21 @@ func (s *Server) askBatch(
 		}
 	}
 	o.Explain = false // the reply has no place for it
+	if o.IsOwner {    // a guest must not test guesses about the models
+		o.LeftOut = consensus.ChangedModels(v, given.Models)
+	}
 	parts := splitRows(v, rows)
 	o.Timeout = (o.Timeout + time.Duration(len(parts)-1)) / time.Duration(len(parts)) // rounded up, since 0 means none
 	for i, part := range parts {
 		r := consensus.Ask(c.Request.Context(), v, part, o)
-		if _, err := s.finishRound(c, r, quorum); err != nil {
+		if _, err := s.finishRound(c, r, given.Quorum); err != nil {
 			return batch, err
 		}
 		next := reply.Batch(r)
 		if s.HasPassword(c.Request) { // owner only: knowing which rows a model was trained on reveals who is in its data
 			next.Trained = r.Trained()
 			next.Overlap = r.Overlap(s.IsOverlap)
+			next.Models = consensus.ModelHashes(v)
 		}
 		if i == 0 {
 			batch = next

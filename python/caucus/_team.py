@@ -152,7 +152,9 @@ class Team:
     def _requests(self, node: Node, X: Any, with_votes: bool) -> Iterator[Reply]:
         """Send the rows in batches. Yield the reply to each, and its columns: predictions, then class probabilities."""
         card = node.ask("/card")
-        options = self._options(card) | self._wait_options()
+        models: dict[str, str] = {}  # a member that changes its model has no vote in later batches
+        changed: set[str] = set()
+        options = self._options(card) | self._wait_options() | {"models": models}
         replies: Iterator[Reply]
         if any(column.get("picture") for column in card["columns"]):
             total, replies = None, (ask_rows(node, rows, options) for rows in questions_of(X, bool(node.password)))
@@ -161,6 +163,10 @@ class Team:
             total, replies = table.count, table.ask(node, options, with_votes)
         with Progress(total) as progress:
             for reply, columns in replies:
+                for name, model in reply.get("models", {}).items():
+                    if models.setdefault(name, model) != model and name not in changed:
+                        changed.add(name)
+                        warn_each_time(f"{name} has changed its model since the first rows, so it no longer votes")
                 yield reply, columns
                 progress.done += len(columns[0])
 

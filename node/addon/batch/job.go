@@ -87,10 +87,11 @@ func (j *job) run(ctx context.Context) error {
 
 // newRequest returns a request without rows.
 func (j *job) newRequest() api.Table {
+	options := j.options
+	options.Models = j.models
 	return api.Table{
 		Forms:         j.in.forms,
-		Models:        j.models,
-		Options:       j.options,
+		Options:       options,
 		Members:       j.columns.members,
 		Labels:        j.columns.labels,
 		Probabilities: j.columns.hasProbabilities,
