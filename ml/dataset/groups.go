@@ -48,6 +48,9 @@ func (f *file) groupRows(t *Dataset) {
 	t.setIndividuals(originals)
 }
 
+// CommonestShare returns which share of the rows has the most frequent combination of features.
+func (t *Dataset) CommonestShare() float64 { return rowmatch.CommonestShare(t.Len(), t.cells) }
+
 // targetColumn returns the target as a column, for comparing rows.
 func (t *Dataset) targetColumn() *table.Column {
 	target := &table.Column{Numbers: t.Numbers}

@@ -17,10 +17,7 @@ import (
 // which changes the accuracy by one point at most. Nor need it if chance may explain them: new data would repeat them too.
 func Duplicates(n int, features []*table.Column, answers *table.Column, hasFreeText bool) (first []int32, copies int, inflateScore bool) {
 	const minCopies = 3
-	rows := make([]uint64, n)
-	for _, c := range features {
-		addCells(rows, c, 1)
-	}
+	rows := hashRows(n, features)
 	equal := repeats(rows)
 	if equal < minCopies {
 		return nil, 0, false
@@ -37,6 +34,23 @@ func Duplicates(n int, features []*table.Column, answers *table.Column, hasFreeT
 		return nil, 0, false
 	}
 	return first, copies, inflateScore
+}
+
+// CommonestShare returns which share of n rows has the most frequent combination of features.
+func CommonestShare(n int, features []*table.Column) float64 {
+	most := 0
+	for _, count := range Count(hashRows(n, features)) {
+		most = max(most, count)
+	}
+	return float64(most) / float64(n)
+}
+
+func hashRows(n int, columns []*table.Column) []uint64 {
+	rows := make([]uint64, n)
+	for _, c := range columns {
+		addCells(rows, c, 1)
+	}
+	return rows
 }
 
 // fewRepeatOften reports whether some row occurs often enough to form a centroid, although under a tenth of the distinct
