@@ -20,6 +20,7 @@ import (
 	"caucus/node/addon/pack"
 	"caucus/node/addon/uploads"
 	"caucus/node/api"
+	"caucus/node/model/upstream/naming"
 	"caucus/node/names"
 	"caucus/node/privacy"
 	"caucus/node/scoring"
@@ -107,9 +108,13 @@ func (c Config) labelsConfig() labels.Config {
 		Here:        c.Here,
 		KeepsTest:   c.keepsTest(),
 	}
+	if columns := c.Model.Card().Columns; !naming.IsNumbered(columns) {
+		config.Columns = ml.Names(columns)
+	}
 	if c.Table == nil {
 		return config
 	}
+	config.Columns = append(config.Columns, c.Table.Ignored...)
 	for former, name := range c.Table.FormerNames {
 		if slices.Contains(c.Drop, name) { // a stored row may have kept the former names
 			config.Drop = append(config.Drop, former)

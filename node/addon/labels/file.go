@@ -18,7 +18,7 @@ const labelsFile = "labels.jsonl"
 type storedRow struct {
 	rowJSON
 	Scope  scope  `json:"scope"`
-	Target string `json:"target"` // see Config.Target; empty if it was not known
+	Target string `json:"target"` // see Store.task; empty if it was not known
 }
 
 func (stored storedRow) row() Row {
@@ -30,15 +30,18 @@ func (stored storedRow) row() Row {
 	return row
 }
 
-// load reads this node's rows. Those of other targets are set aside, and those without one get the present one.
+// load reads this node's rows. Those of other targets or tables are set aside, and those without one get the present one.
 func (s *Store) load() error {
 	byTarget, err := s.readByTarget(labelsFile)
 	if err != nil {
 		return err
 	}
-	lacksTarget := byTarget[""] != nil && s.config.Target != ""
+	lacksTarget := byTarget[""] != nil && s.task != ""
 	s.own = s.takeOwn(byTarget)
 	s.aside = byTarget
+	if len(s.own) > 0 {
+		_ = s.tables.save(s.folder) // on a full disk, the next write tries again
+	}
 	wasShared := false
 	for _, rows := range s.aside {
 		for i, row := range rows {
@@ -60,7 +63,7 @@ func (s *Store) load() error {
 // takeOwn moves the rows for the present target out of byTarget. If that is not known, these are all.
 func (s *Store) takeOwn(byTarget map[string][]Packed) (own []Packed) {
 	for _, target := range slices.Sorted(maps.Keys(byTarget)) {
-		if target == "" || target == s.config.Target || s.config.Target == "" {
+		if target == "" || target == s.task || s.task == "" {
 			own = append(own, byTarget[target]...)
 			delete(byTarget, target)
 		}
@@ -94,11 +97,14 @@ func (s *Store) readByTarget(file string) (map[string][]Packed, error) {
 
 // writeRows writes one line of JSON for each row, and for each that is set aside.
 func (s *Store) writeRows(file string, rows []Packed) error {
+	if err := s.tables.save(s.folder); err != nil {
+		return notSaved(err)
+	}
 	var lines []byte
 	for _, target := range slices.Sorted(maps.Keys(s.aside)) {
 		lines = appendRows(lines, s.aside[target], target)
 	}
-	return writeFile(s.folder, file, appendRows(lines, rows, s.config.Target))
+	return writeFile(s.folder, file, appendRows(lines, rows, s.task))
 }
 
 func appendRows(lines []byte, rows []Packed, target string) []byte {
@@ -121,9 +127,13 @@ func appendRows(lines []byte, rows []Packed, target string) []byte {
 
 func writeFile(folder *state.Folder, file string, data []byte) error {
 	if err := folder.Write(file, data); err != nil {
-		return fmt.Errorf("saving the labelled rows failed, so nothing has changed: %w", err)
+		return notSaved(err)
 	}
 	return nil
+}
+
+func notSaved(err error) error {
+	return fmt.Errorf("saving the labelled rows failed, so nothing has changed: %w", err)
 }
 
 // readFile treats a missing file as an empty one.

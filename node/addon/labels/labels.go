@@ -28,6 +28,7 @@ import (
 // A Store has the labelled rows of one node.
 type Store struct {
 	config   Config
+	task     string // names the present target and table; see knownTables.add
 	folder   *state.Folder
 	log      *slog.Logger
 	from     []string                   // whose labels this node uses: "me", "members", names or ids
@@ -38,10 +39,11 @@ type Store struct {
 
 	mu       sync.Mutex // guards the fields below
 	own      []Packed
-	aside    map[string][]Packed // the rows for other targets, by Config.Target: they are only kept
-	sample   []Row               // up to MaxRows of this node's rows, without the columns in s.config.Drop
-	shared   []Row               // like sample, but only of the rows that members can fetch, and the columns of models
-	models   []input.Names       // the features of the team's models
+	aside    map[string][]Packed // the rows for other targets or tables, by their s.task: they are only kept
+	tables   knownTables
+	sample   []Row         // up to MaxRows of this node's rows, without the columns in s.config.Drop
+	shared   []Row         // like sample, but only of the rows that members can fetch, and the columns of models
+	models   []input.Names // the features of the team's models
 	audience audience
 	others   map[identity.ID]*owner
 	teachers *team.Named // the nodes that s.from stands for
@@ -59,6 +61,8 @@ func Open(folder *state.Folder, c Config, log *slog.Logger) (*Store, error) {
 	if !slices.Contains(s.from, team.Me) {
 		s.from = append([]string{team.Me}, s.from...)
 	}
+	s.tables.columns = tablesFile.LoadOrZero(folder)
+	s.task = s.tables.add(c.Target, c.Columns)
 	err := s.load()
 	if err != nil {
 		return nil, err
@@ -73,7 +77,8 @@ func Open(folder *state.Folder, c Config, log *slog.Logger) (*Store, error) {
 
 // Config holds the user's settings for labelled rows.
 type Config struct {
-	Target string // ml.ColumnKey of the column that the node predicts, or "" if that has no name
+	Target  string   // ml.ColumnKey of the column that the node predicts, or "" if that has no name
+	Columns []string // the features of its table or model, or nil if they have no names
 
 	From []string // whose labels this node uses: "me", "members", names or ids
 	Drop []string // columns to remove from this node's rows

@@ -233,3 +233,36 @@ func TestRowsCountOnlyForTheTargetThatTheyWereGivenFor(t *testing.T) {
 	must.NoError(t, predict("quality", "7").Clear())
 	predict("survived")
 }
+
+func TestRowsCountOnlyForTheTableThatTheyWereGivenFor(t *testing.T) {
+	_, folder := open(t, t.TempDir())
+	train := func(columns string, want ...string) *labels.Store {
+		t.Helper()
+		config := labels.Config{Target: "target", Columns: strings.Fields(columns)}
+		l, err := labels.Open(folder, config, slog.New(slog.DiscardHandler))
+		must.NoError(t, err)
+		var got []string
+		own, _ := l.TrainingRows()
+		for _, row := range own {
+			got = append(got, row.Label)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("the labels for %q are %q, want %q", columns, got, want)
+		}
+		return l
+	}
+	const ship, clinic = "age sex fare class port", "age sex pulse sugar pain smoker"
+	l := train(ship)
+	must.NoError(t, add(l, []labels.Row{row(1, "survived")}), l.Share(""))
+	l = train(clinic)
+	if shared := l.Rows(); len(shared) > 0 {
+		t.Errorf("the team of another table can fetch %v", shared)
+	}
+	must.NoError(t, add(l, []labels.Row{row(2, "ill")}))
+	train("Age Fare", "survived")
+	train(ship+" title deck family alone child cabin", "survived")
+	train("pulse sugar age", "ill")
+	if shared := train(ship, "survived").Labels().Shared; shared > 0 {
+		t.Errorf("%d rows are shared again without a consent", shared)
+	}
+}
