@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"slices"
+	"sync"
 
 	"caucus/cluster"
 	"caucus/cluster/identity"
@@ -108,13 +109,16 @@ func (c Config) labelsConfig() labels.Config {
 		Here:        c.Here,
 		KeepsTest:   c.keepsTest(),
 	}
-	if columns := c.Model.Card().Columns; !naming.IsNumbered(columns) {
+	columns := c.Model.Card().Columns
+	config.Width = len(columns)
+	if !naming.IsNumbered(columns) {
 		config.Columns = ml.Names(columns)
 	}
 	if c.Table == nil {
 		return config
 	}
 	config.Columns = append(config.Columns, c.Table.Ignored...)
+	config.CommonestShare = sync.OnceValue(c.Table.CommonestShare)
 	for former, name := range c.Table.FormerNames {
 		if slices.Contains(c.Drop, name) { // a stored row may have kept the former names
 			config.Drop = append(config.Drop, former)

@@ -66,8 +66,6 @@ type Evaluator struct {
 	runs         atomic.Int64 // counts the validations
 	lastScores   validation.LastScores
 
-	commonestShare func() float64 // caches Table.CommonestShare
-
 	sample        []int                 // see sampleFor
 	sampleErr     error                 // why there is no sample, or none for further members
 	recipients    []identity.ID         // the members that may get the sample; see admitRecipients
@@ -116,8 +114,6 @@ func Start(t *team.Team, c Config) *Evaluator {
 		initialCard: self.Model.Card(),
 		groups:      self.Groups,
 		refits:      map[ml.BuiltIn]train.OutOfFold{},
-
-		commonestShare: sync.OnceValue(c.Table.CommonestShare),
 	}
 	if e.groups != nil {
 		e.groupColumns = e.groups.ColumnsOf(e.initialCard)

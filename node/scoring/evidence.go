@@ -82,8 +82,6 @@ func (e *Evaluator) gatherEvidence(ctx context.Context, v *team.View) (ev valida
 func (e *Evaluator) onLabelled(ctx context.Context, ev *validation.Evidence) {
 	v := ev.View
 	mine, others := e.Labelled()
-	mine = e.withoutCopies(mine)
-	others = e.withoutCopies(others)
 	labelled := slices.Concat(others, mine)
 	var q collect.Query
 	features := make([]api.Features, len(labelled))

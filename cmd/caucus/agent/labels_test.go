@@ -139,6 +139,18 @@ func TestANodeThatHasRunAHiddenTestSharesNoTarget(t *testing.T) {
 	})
 }
 
+func TestOneRowLabelledOftenIsNoSample(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana, bo := fruitTeam(t)
+		for range 100 {
+			ana.labelFruit("red")
+		}
+		ana.want(200, `"used":2,"given":{"ana":100}`, "POST /labels/share", "")
+		ana.eventually("GET /weights", `"labels":2,`)
+		bo.eventually("GET /labels", `"used":2,`)
+	})
+}
+
 func TestOnlyALabelForTheSamePredictionReplacesOne(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		ana, _ := fruitTeam(t)
@@ -148,8 +160,12 @@ func TestOnlyALabelForTheSamePredictionReplacesOne(t *testing.T) {
 		}
 		var click string
 		for i := range 30 {
-			round := replyOf[api.Consensus](ana, "GET /consensus?colour=red&size=9", "").Round
-			click = fmt.Sprintf(`[{"round":%q,"label":"yes"}]`, round)
+			query, label := "colour=green&size=2", "no"
+			if i%2 == 1 {
+				query, label = "colour=red&size=9", "yes"
+			}
+			round := replyOf[api.Consensus](ana, "GET /consensus?"+query, "").Round
+			click = fmt.Sprintf(`[{"round":%q,"label":%q}]`, round, label)
 			wantRows(i+1, "POST /labels", click)
 		}
 		wantRows(30, "POST /labels", click)

@@ -185,7 +185,7 @@ func deleteLabels(cmd *cobra.Command, a *asker, all bool) error {
 			return c.UndoLabels(ctx)
 		}
 		defer exitOnInterrupt(cmd.Context())()
-		fmt.Fprintf(os.Stderr, "Permanently delete all labelled rows of the node at %s, also any for earlier targets? Type yes or no: ", c.URL)
+		fmt.Fprintf(os.Stderr, "Permanently delete all labelled rows of the node at %s, also any for earlier tables? Type yes or no: ", c.URL)
 		typed, _ := bufio.NewReader(os.Stdin).ReadString('\n')
 		typed = strings.ToLower(strings.TrimSpace(typed))
 		if typed != "yes" && typed != "y" {

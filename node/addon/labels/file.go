@@ -18,7 +18,7 @@ const labelsFile = "labels.jsonl"
 type storedRow struct {
 	rowJSON
 	Scope  scope  `json:"scope"`
-	Target string `json:"target"` // see Store.task; empty if it was not known
+	Target string `json:"target"` // a knownTable.Name; empty if it was not known
 }
 
 func (stored storedRow) row() Row {
@@ -36,11 +36,11 @@ func (s *Store) load() error {
 	if err != nil {
 		return err
 	}
-	lacksTarget := byTarget[""] != nil && s.task != ""
+	lacksTarget := byTarget[""] != nil
 	s.own = s.takeOwn(byTarget)
 	s.aside = byTarget
 	if len(s.own) > 0 {
-		_ = s.tables.save(s.folder) // on a full disk, the next write tries again
+		_ = s.saveTables() // on a full disk, the next write tries again
 	}
 	wasShared := false
 	for _, rows := range s.aside {
@@ -60,14 +60,11 @@ func (s *Store) load() error {
 	return nil
 }
 
-// takeOwn moves the rows for the present target out of byTarget. If that is not known, these are all.
-func (s *Store) takeOwn(byTarget map[string][]Packed) (own []Packed) {
-	for _, target := range slices.Sorted(maps.Keys(byTarget)) {
-		if target == "" || target == s.task || s.task == "" {
-			own = append(own, byTarget[target]...)
-			delete(byTarget, target)
-		}
-	}
+// takeOwn moves the rows for the present table out of byTarget.
+func (s *Store) takeOwn(byTarget map[string][]Packed) []Packed {
+	own := slices.Concat(byTarget[""], byTarget[s.table()])
+	delete(byTarget, "")
+	delete(byTarget, s.table())
 	return distinct(own, Packed.Key)
 }
 
@@ -97,14 +94,14 @@ func (s *Store) readByTarget(file string) (map[string][]Packed, error) {
 
 // writeRows writes one line of JSON for each row, and for each that is set aside.
 func (s *Store) writeRows(file string, rows []Packed) error {
-	if err := s.tables.save(s.folder); err != nil {
+	if err := s.saveTables(); err != nil {
 		return notSaved(err)
 	}
 	var lines []byte
 	for _, target := range slices.Sorted(maps.Keys(s.aside)) {
 		lines = appendRows(lines, s.aside[target], target)
 	}
-	return writeFile(s.folder, file, appendRows(lines, rows, s.task))
+	return writeFile(s.folder, file, appendRows(lines, rows, s.table()))
 }
 
 func appendRows(lines []byte, rows []Packed, target string) []byte {

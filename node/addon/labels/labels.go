@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"reflect"
 	"slices"
 	"sync"
 	"time"
@@ -28,7 +29,7 @@ import (
 // A Store has the labelled rows of one node.
 type Store struct {
 	config   Config
-	task     string // names the present target and table; see knownTables.add
+	tables   []knownTable // the first is the present one
 	folder   *state.Folder
 	log      *slog.Logger
 	from     []string                   // whose labels this node uses: "me", "members", names or ids
@@ -39,15 +40,15 @@ type Store struct {
 
 	mu       sync.Mutex // guards the fields below
 	own      []Packed
-	aside    map[string][]Packed // the rows for other targets or tables, by their s.task: they are only kept
-	tables   knownTables
-	sample   []Row         // up to MaxRows of this node's rows, without the columns in s.config.Drop
-	shared   []Row         // like sample, but only of the rows that members can fetch, and the columns of models
-	models   []input.Names // the features of the team's models
+	aside    map[string][]Packed // the rows for other targets or tables, by knownTable.Name: they are only kept
+	sample   []Row               // up to MaxRows of this node's rows, without the columns in s.config.Drop
+	shared   []Row               // like sample, but only of the rows that members can fetch, and the columns of models
+	models   []input.Names       // the features of the team's models
 	audience audience
 	others   map[identity.ID]*owner
 	teachers *team.Named // the nodes that s.from stands for
 
+	hasUnsavedTables bool
 	withholdsColumns bool // a model uses a column of the shared rows that the consent did not name
 }
 
@@ -61,8 +62,9 @@ func Open(folder *state.Folder, c Config, log *slog.Logger) (*Store, error) {
 	if !slices.Contains(s.from, team.Me) {
 		s.from = append([]string{team.Me}, s.from...)
 	}
-	s.tables.columns = tablesFile.LoadOrZero(folder)
-	s.task = s.tables.add(c.Target, c.Columns)
+	saved := tablesFile.LoadOrZero(folder)
+	s.tables = withPresentTable(saved, knownTable{Target: c.Target, Columns: c.Columns, Width: c.Width})
+	s.hasUnsavedTables = !reflect.DeepEqual(s.tables, saved)
 	err := s.load()
 	if err != nil {
 		return nil, err
@@ -79,6 +81,9 @@ func Open(folder *state.Folder, c Config, log *slog.Logger) (*Store, error) {
 type Config struct {
 	Target  string   // ml.ColumnKey of the column that the node predicts, or "" if that has no name
 	Columns []string // the features of its table or model, or nil if they have no names
+	Width   int      // the number of its model's features, or 0 if that is unknown
+
+	CommonestShare func() float64 // see dataset.Dataset.CommonestShare; nil without a table
 
 	From []string // whose labels this node uses: "me", "members", names or ids
 	Drop []string // columns to remove from this node's rows
@@ -198,7 +203,7 @@ func (s *Store) replace(own []Packed) error {
 
 // takeSample recomputes s.sample and s.shared. The caller must hold s.mu.
 func (s *Store) takeSample() {
-	s.sample = s.sampleOf(s.own)
+	s.sample = s.sampleOf(s.withoutCopies(s.own))
 	s.takeShared()
 }
 

@@ -236,9 +236,8 @@ func TestRowsCountOnlyForTheTargetThatTheyWereGivenFor(t *testing.T) {
 
 func TestRowsCountOnlyForTheTableThatTheyWereGivenFor(t *testing.T) {
 	_, folder := open(t, t.TempDir())
-	train := func(columns string, want ...string) *labels.Store {
+	start := func(config labels.Config, want ...string) *labels.Store {
 		t.Helper()
-		config := labels.Config{Target: "target", Columns: strings.Fields(columns)}
 		l, err := labels.Open(folder, config, slog.New(slog.DiscardHandler))
 		must.NoError(t, err)
 		var got []string
@@ -247,9 +246,14 @@ func TestRowsCountOnlyForTheTableThatTheyWereGivenFor(t *testing.T) {
 			got = append(got, row.Label)
 		}
 		if !slices.Equal(got, want) {
-			t.Errorf("the labels for %q are %q, want %q", columns, got, want)
+			t.Errorf("the labels for %+v are %q, want %q", config, got, want)
 		}
 		return l
+	}
+	train := func(columns string, want ...string) *labels.Store {
+		t.Helper()
+		names := strings.Fields(columns)
+		return start(labels.Config{Target: "target", Columns: names, Width: len(names)}, want...)
 	}
 	const ship, clinic = "age sex fare class port", "age sex pulse sugar pain smoker"
 	l := train(ship)
@@ -265,4 +269,16 @@ func TestRowsCountOnlyForTheTableThatTheyWereGivenFor(t *testing.T) {
 	if shared := train(ship, "survived").Labels().Shared; shared > 0 {
 		t.Errorf("%d rows are shared again without a consent", shared)
 	}
+
+	// A notebook may name neither its target nor its features.
+	l = start(labels.Config{Columns: strings.Fields(clinic), Width: 6}, "ill")
+	must.Value(l.Add(packed([]labels.Row{row(3, "well")})))
+	start(labels.Config{Target: "target", Width: 6}, "ill", "well")
+	start(labels.Config{}, "ill", "well")
+	start(labels.Config{Width: 30})
+	if err := train(ship, "survived").Undo(); !errors.Is(err, labels.ErrNoUndo) {
+		t.Errorf("undoing the addition for another table gives %v", err)
+	}
+	must.NoError(t, train(clinic, "ill", "well").Undo())
+	train(clinic, "ill")
 }

@@ -206,7 +206,7 @@ func (s *Store) usedColumns(rows []Packed) []string {
 
 // takeShared recomputes s.shared. The caller must hold s.mu.
 func (s *Store) takeShared() {
-	rows := s.ownWhere(s.sharesTarget)
+	rows := s.withoutCopies(s.ownWhere(s.sharesTarget))
 	isShared := map[string]bool{}
 	s.withholdsColumns = false
 	for _, name := range s.usedColumns(rows) {

@@ -1,6 +1,7 @@
 package labels
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -8,49 +9,31 @@ import (
 	"caucus/ml"
 )
 
-// tablesFile has, by Config.Target, the columns of each table for which rows were labelled. Many targets are called
-// "class", so that name alone does not tell which rows belong together.
-const tablesFile state.File[map[string][][]string] = "labels-tables.json"
+// tablesFile lists the tables for which rows were labelled, the last used one first. Many targets are called "class", and
+// some have no name, so a target alone does not tell which rows belong together.
+const tablesFile state.File[[]knownTable] = "labels-tables.json"
 
-// knownTables is the content of tablesFile, with the node's present table.
-type knownTables struct {
-	columns   map[string][][]string
-	isUnsaved bool
+// A knownTable is what a node has predicted, and from which features. Either may be unknown.
+type knownTable struct {
+	Name    string   `json:"name"` // marks its rows in labelsFile
+	Target  string   `json:"target,omitempty"`
+	Columns []string `json:"columns,omitempty"` // all that it has had
+	Width   int      `json:"width,omitempty"`   // the last number of features, which may have no names
 }
 
-// add records the node's table, and returns the name under which its rows are stored: the target, with a number from its
-// second table on.
-func (t *knownTables) add(target string, columns []string) string {
-	if target == "" || len(columns) == 0 {
-		return target
+// likeness returns which share of the narrower table's columns the other has too, or 0 for another target.
+func (t knownTable) likeness(other knownTable) float64 {
+	const possible = 0.51 // enough, but less than any match by names
+	switch {
+	case t.Target != "" && other.Target != "" && t.Target != other.Target:
+		return 0
+	case len(t.Columns) > 0 && len(other.Columns) > 0:
+		common := len(other.Columns) - len(namesNotIn(t.Columns, other.Columns))
+		return float64(common) / float64(min(len(t.Columns), len(other.Columns)))
+	case t.Width == 0 || other.Width == 0 || t.Width == other.Width:
+		return possible
 	}
-	if t.columns == nil {
-		t.columns = map[string][][]string{}
-	}
-	tables := t.columns[target]
-	index, best := len(tables), 0.5
-	for i, known := range tables {
-		if share := overlap(known, columns); share > best {
-			index, best = i, share
-		}
-	}
-	if index == len(tables) {
-		tables = append(tables, nil)
-	}
-	added := namesNotIn(tables[index], columns)
-	tables[index] = append(tables[index], added...)
-	t.columns[target] = tables
-	t.isUnsaved = len(added) > 0
-	if index == 0 {
-		return target
-	}
-	return fmt.Sprintf("%s #%d", target, index+1)
-}
-
-// overlap returns which share of the narrower table's columns the other has too.
-func overlap(a, b []string) float64 {
-	common := len(b) - len(namesNotIn(a, b))
-	return float64(common) / float64(min(len(a), len(b)))
+	return 0
 }
 
 func namesNotIn(known, names []string) []string {
@@ -58,12 +41,38 @@ func namesNotIn(known, names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return find(name) >= 0 })
 }
 
-// save must succeed before a row of the present table is written.
-func (t *knownTables) save(folder *state.Folder) error {
-	if !t.isUnsaved {
+// withPresentTable returns tables with now at the front. If that shares over half of its columns with one of them, the
+// two are merged.
+func withPresentTable(tables []knownTable, now knownTable) []knownTable {
+	index, best := -1, 0.5
+	for i, known := range tables {
+		if likeness := known.likeness(now); likeness > best {
+			index, best = i, likeness
+		}
+	}
+	if index < 0 {
+		now.Name = now.Target
+		if now.Name == "" || slices.ContainsFunc(tables, func(t knownTable) bool { return t.Name == now.Name }) {
+			now.Name = fmt.Sprintf("%s#%d", now.Target, len(tables)+1)
+		}
+		return slices.Concat([]knownTable{now}, tables)
+	}
+	known := tables[index]
+	known.Target = cmp.Or(now.Target, known.Target)
+	known.Columns = slices.Concat(known.Columns, namesNotIn(known.Columns, now.Columns))
+	known.Width = cmp.Or(now.Width, known.Width)
+	return slices.Concat([]knownTable{known}, tables[:index], tables[index+1:])
+}
+
+// table returns the name that marks the rows of the present table.
+func (s *Store) table() string { return s.tables[0].Name }
+
+// saveTables must succeed before a row of the present table is written.
+func (s *Store) saveTables() error {
+	if !s.hasUnsavedTables {
 		return nil
 	}
-	err := tablesFile.Save(folder, t.columns)
-	t.isUnsaved = err != nil
+	err := tablesFile.Save(s.folder, s.tables)
+	s.hasUnsavedTables = err != nil
 	return err
 }

@@ -3,6 +3,7 @@ package labels
 import (
 	"bytes"
 	"os"
+	"slices"
 
 	"caucus/cluster/state"
 )
@@ -69,6 +70,9 @@ func (s *Store) Undo() error {
 	rows, err := s.readRows(undoFile)
 	if err != nil {
 		return err
+	}
+	if slices.Equal(rows, s.own) { // the last addition was for another table
+		return ErrNoUndo
 	}
 	if err := s.replace(rows); err != nil {
 		return err

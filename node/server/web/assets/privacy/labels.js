@@ -36,5 +36,5 @@ async function share() {
 }
 
 async function clear() {
-  if (await agrees({ title: "Delete all labelled rows?", text: "That includes any for earlier targets. It cannot be undone.", yes: "Delete" })) await call("/labels/clear", {});
+  if (await agrees({ title: "Delete all labelled rows?", text: "That includes any for earlier tables. It cannot be undone.", yes: "Delete" })) await call("/labels/clear", {});
 }
