@@ -22,7 +22,7 @@ func (c *change) checkAgreed() error {
 	case c.HandOutTyped || !c.AnyEdited(c.answer):
 		s.Agreed = append(s.Agreed, source.Terms())
 		return nil
-	case len(s.Tables) == 0: // a pending join saves --hand-out before the table is read
+	case len(s.Agreed) == 0: // a pending join saves --hand-out before the table is read
 		return fmt.Errorf("the last start ended before it handed out %s. %w", source.path, advice.ConfirmHandOut)
 	case slices.Contains(s.Agreed, source.content):
 		const text = "with a separate test set, members also get the rows that were hidden so far. %w"
