@@ -130,7 +130,7 @@ func ofReply(answers string) map[string]rule {
 		{answers, answer},
 		{"Node Name Model Members Missing Target Column Lacks Without", name},
 		{"Round Method Status Outcome Invited MS ElapsedMS Background Revision", setting},
-		{"UntrimmedWeight", never},                              // only the owner gets it
+		{"UntrimmedWeight Models", never},                       // only the owner gets it
 		{"Notes Summary Reason Doubt Why Abstain Text", common}, // sentences
 	} {
 		for field := range strings.FieldsSeq(kind.names) {

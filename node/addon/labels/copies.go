@@ -1,40 +1,47 @@
 package labels
 
 import (
+	"maps"
 	"math"
 	"slices"
 )
-
-// defaultCommonestShare replaces Config.CommonestShare without a table. It is generous, since the features may have few
-// values.
-const defaultCommonestShare = 0.75
 
 // withoutCopies returns rows without their ids and dropped columns. It leaves out those that repeat more often than chance
 // explains, or one row that was labelled twenty times would pass for twenty samples.
 func (s *Store) withoutCopies(rows []Packed) []Packed {
 	const alwaysKept = 2
-	type content struct{ features, label string }
 	rows = without(rows, s.config.Drop)
-	copies := map[content]int{}
+	type content struct{ features, label string }
+	counts := map[content]int{}
 	for _, row := range rows {
-		copies[content{row.key, row.Label}]++
+		counts[content{row.key, row.Label}]++
 	}
-	seen := map[content]int{}
-	return slices.DeleteFunc(slices.Clone(rows), func(row Packed) bool {
+	runnerUp := 0 // if other rows repeat as often, that is the nature of the data
+	if sorted := slices.Sorted(maps.Values(counts)); len(sorted) > 1 {
+		runnerUp = sorted[len(sorted)-2]
+	}
+	total, seen, limits := len(rows), map[content]int{}, map[content]float64{}
+	return slices.DeleteFunc(rows, func(row Packed) bool {
 		c := content{row.key, row.Label}
-		if seen[c]++; seen[c] <= alwaysKept {
+		if seen[c]++; seen[c] <= alwaysKept+runnerUp {
 			return false
 		}
-		expected := float64(len(rows)-copies[c]) * s.oddsOfCommonestRow()
-		return float64(seen[c]) > alwaysKept+expected+3*math.Sqrt(expected)
+		if limits[c] == 0 {
+			share := s.likelyShare(row)
+			expected := max(float64(total-counts[c])*share/(1-share), float64(runnerUp))
+			limits[c] = alwaysKept + expected + 3*math.Sqrt(expected)
+		}
+		return float64(seen[c]) > limits[c]
 	})
 }
 
-// oddsOfCommonestRow returns how often the most frequent row occurs for each other row, among independent ones.
-func (s *Store) oddsOfCommonestRow() float64 {
-	share := defaultCommonestShare
-	if s.config.CommonestShare != nil {
-		share = min(s.config.CommonestShare(), 0.999)
+// likelyShare returns a generous estimate of the share of independent rows that equal this one. The node's table can tell
+// that only for a row with all its features.
+func (s *Store) likelyShare(row Packed) float64 {
+	const unknown, highest = 0.75, 0.999
+	given := slices.Collect(maps.Keys(row.unpack().Features))
+	if s.config.CommonestShare == nil || len(namesNotIn(given, s.config.Columns)) > 0 {
+		return unknown
 	}
-	return share / (1 - share)
+	return min(s.config.CommonestShare(), highest)
 }

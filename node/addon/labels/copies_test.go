@@ -12,6 +12,7 @@ import (
 	"caucus/ml"
 	"caucus/ml/dataset"
 	"caucus/node/addon/labels"
+	"caucus/node/vote/weight"
 )
 
 // drawRows returns rows with two standardised features, each of which has the given number of values.
@@ -33,6 +34,7 @@ func countUsed(t *testing.T, rows, table []labels.Row) int {
 		for _, row := range table {
 			fmt.Fprintf(&csv, "%s,%s,%s\n", row.Features["a"], row.Features["b"], row.Label)
 		}
+		config.Columns = []string{"a", "b"}
 		config.CommonestShare = must.Value(dataset.Read(strings.NewReader(csv.String()), dataset.Options{})).CommonestShare
 	}
 	_, folder := open(t, t.TempDir())
@@ -53,7 +55,7 @@ func TestCopiesOfALabelledRowAreNoSample(t *testing.T) {
 			t.Errorf("with a table of %d rows, %d of 100 copies count", len(table), used)
 		}
 	}
-	if used := countUsed(t, append(copies, drawRows(r, 10, 40)...), table); used < 11 || used > 15 {
+	if used := countUsed(t, append(copies, drawRows(r, 10, 40)...), table); used < 11 || used >= weight.MinRows {
 		t.Errorf("100 copies and 10 other rows count as %d", used)
 	}
 }
@@ -68,6 +70,22 @@ func TestRowsThatAreEqualByChanceAllCount(t *testing.T) {
 					t.Errorf("with a table of %d rows and %d values per feature, %d of %d rows count", len(table), values, used, n)
 				}
 			}
+		}
+	}
+}
+
+func TestRowsThatAreCoarserThanTheTableAllCount(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 1))
+	rounded, partial := drawRows(r, 500, 3), drawRows(r, 500, 2)
+	for i, row := range partial {
+		delete(row.Features, "b")
+		if i%4 > 0 {
+			row.Features["a"] = ml.Number(0)
+		}
+	}
+	for _, rows := range [][]labels.Row{rounded, partial} {
+		if used := countUsed(t, rows, drawRows(r, 300, 40)); used != len(rows) {
+			t.Errorf("%d of %d rows count", used, len(rows))
 		}
 	}
 }
