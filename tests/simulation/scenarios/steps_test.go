@@ -313,6 +313,7 @@ func (s *scenario) shareLabels(p *person) {
 	}
 }
 
+// newLabelled returns rows that --drop makes equal in pairs. More equal rows would count as copies.
 func (s *scenario) newLabelled(p *person, count int) (rows []api.Labelled) {
 	s.planted++
 	r := s.layout.newRow(randomFor(p.Name, s.planted), 0, "")
@@ -323,7 +324,7 @@ func (s *scenario) newLabelled(p *person, count int) (rows []api.Labelled) {
 	}
 	for i := range count {
 		features := map[string]ml.Value{
-			"size": ml.Parse(r.size), "age": ml.Number(float64(r.age)), "colour": ml.Text(colour),
+			"size": ml.Parse(r.size), "age": ml.Number(float64(r.age + i/2)), "colour": ml.Text(colour),
 			"name": ml.Text(fmt.Sprint(secretOf(p), "-", s.planted, "-", i)), "ward": ml.Text(fmt.Sprint(secretOf(p), "-ward-", i%3)),
 		}
 		rows = append(rows, api.Labelled{Features: &api.Features{ByName: features}, Label: r.answer})
