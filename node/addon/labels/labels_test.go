@@ -206,23 +206,29 @@ func TestAMovedImageGetsItsNewLabel(t *testing.T) {
 	}
 }
 
+// reopen opens a store with other settings, and checks the labels that count.
+func reopen(t *testing.T, folder *state.Folder, config labels.Config, want ...string) *labels.Store {
+	t.Helper()
+	l, err := labels.Open(folder, config, slog.New(slog.DiscardHandler))
+	must.NoError(t, err)
+	var got []string
+	own, _ := l.TrainingRows()
+	for _, row := range own {
+		got = append(got, row.Label)
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("the labels for %+v are %q, want %q", config, got, want)
+	}
+	return l
+}
+
 func TestRowsCountOnlyForTheTargetThatTheyWereGivenFor(t *testing.T) {
 	_, folder := open(t, t.TempDir())
 	const old = `{"features":{"x":1},"label":"1","scope":"team"}` + "\n" // without a target
 	must.WriteFile(t, folder.Path("labels.jsonl"), old)
 	predict := func(target string, want ...string) *labels.Store {
 		t.Helper()
-		l, err := labels.Open(folder, labels.Config{Target: target}, slog.New(slog.DiscardHandler))
-		must.NoError(t, err)
-		var got []string
-		own, _ := l.TrainingRows()
-		for _, row := range own {
-			got = append(got, row.Label)
-		}
-		if !slices.Equal(got, want) {
-			t.Errorf("the labels for %s are %q, want %q", target, got, want)
-		}
-		return l
+		return reopen(t, folder, labels.Config{Target: target}, want...)
 	}
 	predict("survived", "1")
 	l := predict("quality")
@@ -236,24 +242,10 @@ func TestRowsCountOnlyForTheTargetThatTheyWereGivenFor(t *testing.T) {
 
 func TestRowsCountOnlyForTheTableThatTheyWereGivenFor(t *testing.T) {
 	_, folder := open(t, t.TempDir())
-	start := func(config labels.Config, want ...string) *labels.Store {
-		t.Helper()
-		l, err := labels.Open(folder, config, slog.New(slog.DiscardHandler))
-		must.NoError(t, err)
-		var got []string
-		own, _ := l.TrainingRows()
-		for _, row := range own {
-			got = append(got, row.Label)
-		}
-		if !slices.Equal(got, want) {
-			t.Errorf("the labels for %+v are %q, want %q", config, got, want)
-		}
-		return l
-	}
 	train := func(columns string, want ...string) *labels.Store {
 		t.Helper()
 		names := strings.Fields(columns)
-		return start(labels.Config{Target: "target", Columns: names, Width: len(names)}, want...)
+		return reopen(t, folder, labels.Config{Target: "target", Columns: names, Width: len(names)}, want...)
 	}
 	const ship, clinic = "age sex fare class port", "age sex pulse sugar pain smoker"
 	l := train(ship)
@@ -271,11 +263,11 @@ func TestRowsCountOnlyForTheTableThatTheyWereGivenFor(t *testing.T) {
 	}
 
 	// A notebook may name neither its target nor its features.
-	l = start(labels.Config{Columns: strings.Fields(clinic), Width: 6}, "ill")
+	l = reopen(t, folder, labels.Config{Columns: strings.Fields(clinic), Width: 6}, "ill")
 	must.Value(l.Add(packed([]labels.Row{row(3, "well")})))
-	start(labels.Config{Target: "target", Width: 6}, "ill", "well")
-	start(labels.Config{}, "ill", "well")
-	start(labels.Config{Width: 30})
+	reopen(t, folder, labels.Config{Target: "target", Width: 6}, "ill", "well")
+	reopen(t, folder, labels.Config{}, "ill", "well")
+	reopen(t, folder, labels.Config{Width: 30})
 	if err := train(ship, "survived").Undo(); !errors.Is(err, labels.ErrNoUndo) {
 		t.Errorf("undoing the addition for another table gives %v", err)
 	}
