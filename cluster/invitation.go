@@ -31,13 +31,15 @@ func (c *Cluster) Links() (links []identity.Link) {
 // Link returns the first of Links, for places that take one URL.
 func (c *Cluster) Link() identity.Link { return c.Links()[0] }
 
-// tunnelURLs returns the distinct public URLs of the online members: this node's, those with HTTPS, and then the rest.
+// tunnelURLs returns the distinct public URLs of the members that are online or restarting:
+// this node's, those with HTTPS, and then the rest.
 func (c *Cluster) tunnelURLs() []string {
 	own := c.config.Public()
 	var secure, plain []string
-	for _, m := range c.Members() {
+	for _, m := range slices.Concat(c.MembersAndAway()) {
+		isUp := m.Online || time.Now().Before(m.BackBy)
 		switch {
-		case !m.Online || !m.hasTunnel() || m.URL == own:
+		case !isUp || !m.hasTunnel() || m.URL == own:
 		case reach.IsTunnel(m.URL):
 			secure = append(secure, m.URL)
 		default:

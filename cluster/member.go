@@ -20,6 +20,7 @@ type Member struct {
 	LabelsDigest LabelsDigest // summary of the member's labelled rows
 	Online       bool
 	Left         bool      // the member announced its shutdown, so nobody waits for it
+	BackBy       time.Time // until then it is expected back, if its last goodbye announced a restart
 	NeverMet     bool      // this node knows the member only from a teammate; see Keeper.Introduce
 	Since        time.Time // when the member went online or offline
 	Via          string    // name of the relay to this member; "" for a direct session

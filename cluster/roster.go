@@ -192,6 +192,7 @@ func (r *Roster) sessionStarted(id identity.ID, name, program string, token iden
 	now := time.Now()
 	p.Program = membership.Printable(program)
 	p.Left = false
+	p.BackBy = time.Time{}
 	p.Problem = nil
 	p.Incompatible = nil
 	p.met = true
@@ -217,11 +218,17 @@ func (r *Roster) sessionEnded(id identity.ID) {
 	}
 }
 
+// restartTimeout is how long a restart may take, which includes opening a tunnel again.
+const restartTimeout = 30 * time.Second
+
 // markLeft records that a peer has said goodbye.
-func (r *Roster) markLeft(id identity.ID) {
+func (r *Roster) markLeft(id identity.ID, restarts bool) {
 	r.mu.Lock()
 	defer r.unlockAndNotify()
 	if p := r.peers[id]; p != nil {
 		p.Left = true
+		if restarts {
+			p.BackBy = time.Now().Add(restartTimeout)
+		}
 	}
 }

@@ -114,6 +114,12 @@ func CheckFounder(folder *state.Folder, joins bool) error {
 // resume decides which token a starting node has. Call it before the first session.
 func (k *Keeper) resume() error {
 	k.update(membership.Started{Now: time.Now()}) // a failed write is retried
+	if k.config.ForgetsTeam {
+		k.update(membership.Left{})
+		if err := k.roster.setToken(k.config.Folder, membership.TokenSet{Token: identity.NewToken()}); err != nil {
+			return err
+		}
+	}
 	if k.config.Admin && !k.roster.Membership().IsAdmin() {
 		if err := k.found(); err != nil {
 			return err

@@ -27,8 +27,11 @@ const (
 	topicIncompatible = "cluster/incompatible" // carries an incompatibility
 )
 
-// leavePermanently is the body of a topicBye message from a node that leaves the team permanently.
-const leavePermanently = "for good"
+// The body of a topicBye message is empty, or one of these.
+const (
+	leavePermanently = "for good" // the node leaves the team
+	leaveToRestart   = "restart"  // it starts again at once, with other settings
+)
 
 func noAnswer(take func(from identity.ID, body []byte)) session.Handler {
 	return func(_ context.Context, from identity.ID, body []byte) ([]byte, error) {

@@ -80,6 +80,7 @@ type Config struct {
 	Stop         func()        // is called by POST /stop, and should lead to Close; may be nil
 	StopOnly     func()        // in the demo, like Stop for this node alone
 	IsDemo       bool          // Stop also stops the other nodes of "caucus up"
+	IsUnshared   bool          // only this machine reaches the node, which starts without its earlier teammates
 	DrainTimeout time.Duration // how long Close waits for requests in flight; 0 means port.DefaultDrainTimeout
 	MetricsToken string        // read-only token for /metrics; by default it is derived from the password
 
@@ -134,6 +135,9 @@ func (c Config) OpenFolder() (*state.Folder, error) {
 
 // OpenPort starts listening on the node's HTTP port. The state directory, c.Folder, must be open.
 func OpenPort(c Config) (*port.Port, error) {
+	if c.IsUnshared {
+		c.Listen = "127.0.0.1:"
+	}
 	return port.Open(port.Config{
 		Machine:      c.Machine.OrThis(),
 		Folder:       c.Folder,

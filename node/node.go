@@ -69,7 +69,7 @@ func start(ctx context.Context, c Config, startAddOns func(*Node, Config, *serve
 		return nil, err
 	}
 	background := n.untilClosed(ctx)
-	public := port.AddressConfig{PublicURL: c.PublicURL, Tunnel: c.Tunnel, Folder: n.folder, Log: log}
+	public := port.AddressConfig{PublicURL: c.PublicURL, Tunnel: c.Tunnel, IsUnshared: c.IsUnshared, Folder: n.folder, Log: log}
 	if n.addresses, err = n.port.WatchAddresses(background, public); err != nil {
 		return nil, err
 	}
@@ -162,6 +162,7 @@ func (n *Node) newTeam(c Config, log *slog.Logger) (err error) {
 		Metered:  c.isRemoteStudent(),
 		Records:  history.Records(c.Here),
 
+		ForgetsTeam:   c.IsUnshared,
 		AvoidsOldTeam: c.AvoidsOldTeam,
 	})
 	if err != nil {
@@ -169,7 +170,10 @@ func (n *Node) newTeam(c Config, log *slog.Logger) (err error) {
 	}
 	n.sent = privacy.OpenCounter(n.cluster, n.folder)
 	n.onClose(n.sent.Save)
-	n.onClose(func() error { return n.cluster.Shutdown(n.port.DrainDeadline()) })
+	n.onClose(func() error {
+		restarts := !n.port.IsStopping() // only a change of settings keeps the port open
+		return n.cluster.Shutdown(n.port.DrainDeadline(), restarts)
+	})
 	countSentRows(c.Model, n.sent)
 	n.addresses.OnChange(n.cluster.Changed)
 
@@ -202,6 +206,7 @@ func (n *Node) newServer(c Config, login *credentials) *server.Server {
 		StopOnly: c.StopOnly,
 		Setup:    c.Setup,
 
+		RefusesTunnels: c.IsUnshared,
 		Password:       n.folder.Password,
 		OldPasswords:   n.folder.OldPasswords,
 		RotatePassword: login.rotatePassword,

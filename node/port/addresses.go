@@ -19,6 +19,8 @@ type AddressConfig struct {
 	Tunnel    string        // tunnel to open: ngrok, cloudflared, or an SSH host; empty for none
 	Folder    *state.Folder // has the keys for an SSH tunnel
 	Log       *slog.Logger
+
+	IsUnshared bool // the port has no such address, even if an ngrok agent leads to it
 }
 
 // Addresses are the URLs at which others call a node.
@@ -27,11 +29,13 @@ type Addresses struct {
 	tunnel   *tunnel.Tunnel // the node's own tunnel, or nil
 	entrance net.Listener   // where that tunnel ends
 	onChange atomic.Pointer[func()]
+
+	isUnshared bool
 }
 
 // WatchAddresses tracks the port's local and public URLs until ctx ends, and opens a tunnel if c.Tunnel is set.
 func (p *Port) WatchAddresses(ctx context.Context, c AddressConfig) (*Addresses, error) {
-	a := &Addresses{}
+	a := &Addresses{isUnshared: c.IsUnshared}
 	given := c.PublicURL
 	if c.Tunnel != "" {
 		if err := a.openTunnel(ctx, p, c); err != nil {
@@ -82,6 +86,9 @@ func (a *Addresses) LocalURL() string { return a.public.Local() }
 
 // PublicURL returns the address on the Internet, or "".
 func (a *Addresses) PublicURL() string {
+	if a.isUnshared {
+		return ""
+	}
 	if a.tunnel != nil {
 		if url, _ := a.tunnel.State(); url != "" {
 			return url

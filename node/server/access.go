@@ -132,16 +132,28 @@ var (
 // IsLocal reports whether a request comes from this machine, and neither through a tunnel nor from another website. Tunnels
 // also connect from 127.0.0.1: the node's own is recognised by its separate port, and others by their forwarding headers.
 func (s *Server) IsLocal(r *http.Request) bool {
-	for name := range r.Header {
-		if forwarding.MatchString(name) {
-			return false
-		}
-	}
 	peer, _, _ := net.SplitHostPort(r.RemoteAddr)
 	local, isTCP := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
 	origin := r.Header.Get("Origin")
 	return net.ParseIP(peer).IsLoopback() && isTCP && local.Port == s.Port &&
-		localHost.MatchString(r.Host) && (origin == "" || strings.EqualFold(origin, "http://"+r.Host))
+		!isForwarded(r) && (origin == "" || strings.EqualFold(origin, "http://"+r.Host))
+}
+
+// isForwarded reports whether a request was meant for another host, or has passed a tunnel or proxy.
+func isForwarded(r *http.Request) bool {
+	for name := range r.Header {
+		if forwarding.MatchString(name) {
+			return true
+		}
+	}
+	return !localHost.MatchString(r.Host)
+}
+
+func refuseTunnels(c *gin.Context) {
+	c.Request.Header.Del("Ngrok-Skip-Browser-Warning") // nodes send it to any address
+	if isForwarded(c.Request) {
+		sendProblem(c, problem(http.StatusForbidden, `this demo stays on its own machine. To share a table, use "caucus serve"`))
+	}
 }
 
 // viewFor returns the team as the client may see it. Teammates that use --members-only are hidden from a client without the

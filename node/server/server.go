@@ -39,6 +39,8 @@ type Server struct {
 	MetricsToken string             // replaces the token that is derived from the password
 	ClassShares  map[string]float64 // each class's share of the training table; nil without one
 	Persons      RecognisedPersons
+	// RefusesTunnels closes a node on the loopback interface to a tunnel or proxy that happens to lead to its port.
+	RefusesTunnels bool
 	privacy.Switches
 	Hooks
 
@@ -87,6 +89,9 @@ func (s *Server) Handler() http.Handler {
 	g := gin.New()
 	g.HandleMethodNotAllowed = true
 	g.Use(s.metrics.count, gin.CustomRecoveryWithWriter(nil, s.crashed), s.allowOrigin, s.guardMembersOnly, s.limit)
+	if s.RefusesTunnels {
+		g.Use(refuseTunnels)
+	}
 	s.addCoreRoutes()
 	s.addInference()
 	s.addDocs()

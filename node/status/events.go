@@ -131,7 +131,7 @@ func (o *Observer) publishDepartures(now api.Members, v *team.View) {
 			o.publishAbout(api.EventLeave, name, id)
 		case !wasOnline || o.team.Cluster.Keeper.RemovedBy() != "": // its removal explains why the others have gone
 		case v.Away[away].Left:
-			o.publishAbout(api.EventShutdown, name, id)
+			o.holdShutdown(v.Away[away], name)
 		default:
 			o.publishAbout(api.EventFailure, name, id)
 		}

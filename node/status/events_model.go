@@ -9,14 +9,15 @@ import (
 	"caucus/node/team"
 )
 
-// restartGrace is how long a shutdown is held back. A member changes its model by restarting, and its goodbye does not
-// say so. If it is back in time with another model, one event replaces its shutdown and its recovery.
+// restartGrace is how long a shutdown is held back, since a user may restart a node to change its model. If it is back
+// in time with another model, one event replaces its shutdown and its recovery.
 const restartGrace = 3 * time.Second
 
 // A heldEvent is a shutdown, or the recovery that has followed it.
 type heldEvent struct {
 	api.Event
-	until time.Time
+	until     time.Time
+	isRestart bool // the member has announced its return, which is then no news
 }
 
 // A seenModel is what the Observer last knew about a teammate's model.
@@ -35,25 +36,33 @@ func modelOf(m *team.Member) seenModel {
 	return seen
 }
 
-// publishInOrder publishes an event about a member after the held ones, or holds it if it may belong to a restart.
+// holdShutdown publishes that a member has said goodbye, unless it is back soon.
+func (o *Observer) holdShutdown(m *team.Member, name string) {
+	o.release(isAbout(m.ID))
+	wait := time.Until(m.BackBy)
+	isRestart := wait > 0
+	wait = max(wait, restartGrace)
+	shutdown := api.Event{Kind: api.EventShutdown, Member: name, MemberID: string(m.ID)}
+	o.held = append(o.held, heldEvent{Event: shutdown, until: time.Now().Add(wait), isRestart: isRestart})
+	time.AfterFunc(wait, o.team.Changed)
+}
+
+// publishInOrder publishes an event about a member after the held ones, unless it may belong to a restart.
 func (o *Observer) publishInOrder(e api.Event) {
-	id := identity.ID(e.MemberID)
-	isReturn := e.Kind == api.EventRecovery && slices.ContainsFunc(o.held, isAbout(id))
-	if !isReturn {
-		o.release(isAbout(id))
-	}
-	if !isReturn && e.Kind != api.EventShutdown {
+	isOfMember := isAbout(identity.ID(e.MemberID))
+	shutdown := slices.IndexFunc(o.held, isOfMember)
+	switch {
+	case e.Kind != api.EventRecovery || shutdown < 0:
+		o.release(isOfMember)
 		o.events.Publish(e)
-		return
+	case o.held[shutdown].isRestart:
+		o.held = slices.DeleteFunc(o.held, isOfMember)
+	default: // a member that is back gets more time, for its card
+		until := time.Now().Add(restartGrace)
+		o.held[shutdown].until = until
+		o.held = append(o.held, heldEvent{Event: e, until: until})
+		time.AfterFunc(restartGrace, o.team.Changed)
 	}
-	o.held = append(o.held, heldEvent{Event: e})
-	until := time.Now().Add(restartGrace)
-	for i := range o.held { // a member that is back gets more time, for its card
-		if o.held[i].MemberID == e.MemberID {
-			o.held[i].until = until
-		}
-	}
-	time.AfterFunc(restartGrace, o.team.Changed)
 }
 
 func isAbout(id identity.ID) func(heldEvent) bool {

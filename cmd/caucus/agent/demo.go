@@ -45,6 +45,9 @@ type Demo struct {
 	common node.Config // all nodes get its fixed weights, trusted members and allowed origins
 }
 
+// isExample reports whether the data are the built-in folder.
+func (d Demo) isExample() bool { return d.Data == settings.Example && !state.Exists(d.Data) }
+
 // planSharedTable plans nodes that are all trained on one table.
 func (h *Host) planSharedTable(data loader.Spec, count int) (team []demoNode, err error) {
 	t, err := h.Loader().OpenTable(data)
@@ -64,7 +67,7 @@ func (h *Host) planSharedTable(data loader.Spec, count int) (team []demoNode, er
 func (h *Host) openTeam(demo Demo) (team []demoNode, err error) {
 	data := loader.Spec{Settings: demo.Settings}
 	list, open := os.ReadDir, h.Loader().OpenTable
-	if data.Data == settings.Example && !state.Exists(data.Data) {
+	if demo.isExample() {
 		data.Data = dataset.FlowersDir
 		list = dataset.Flowers.ReadDir
 		open = openExample
@@ -211,6 +214,8 @@ func (h *Host) demoConfig(ctx context.Context, demo Demo, s demoNode, root, port
 		Trust:     demo.common.Trust,
 		Origins:   demo.common.Origins,
 		IsDemo:    true,
+
+		IsUnshared: demo.HasTable() && !demo.isExample(), // the demo takes no restrictions
 	}
 	if demo.Nodes != 0 && demo.Nodes != defaultDemoNodes { // or a smaller demo would miss the members of a larger one
 		config.StateRoot += fmt.Sprint("-", demo.Nodes)

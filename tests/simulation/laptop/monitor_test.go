@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"caucus/internal/must"
 	"caucus/node/api"
 	"caucus/tests/simulation"
 	"caucus/tests/simulation/laptop"
@@ -261,4 +262,33 @@ func TestAChangedModelIsOneEvent(t *testing.T) {
 		time.Sleep(time.Minute)
 		expectText(t, ana.Terminal(), "bo changed its model from tree")
 	})
+}
+
+func TestChangedSettingsDoNotLookLikeACrash(t *testing.T) {
+	for name, delay := range map[string]time.Duration{"a fast network": 0, "a slow network": 400 * time.Millisecond} {
+		simulation.RunCase(t, name, func(t *simulation.T) {
+			ana, _, link := behindTunnel(t, "ana")
+			bo, cy := atHome(t, "bo"), atHome(t, "cy")
+			mustServe(t, bo, "--name", "bo", "--join", link)
+			mustServe(t, cy, "--name", "cy", "--join", link)
+			t.Delay(ana.Host, bo.Host, delay)
+			events := watch(t, cy)
+			before, _ := events()
+			for _, l := range []*laptop.Laptop{bo, ana} { // ana relays between the others
+				for _, change := range []api.Settings{{MembersOnly: new(true)}, {Model: new("tree")}} {
+					must.Value(laptop.Call[api.Setup](l, "PATCH /settings", change))
+					time.Sleep(time.Minute)
+				}
+			}
+			after, _ := events()
+			seen := after[len(before):] + cy.Terminal()
+			if regexp.MustCompile(`shut down|reconnected|stopped responding|Offline|paste this`).MatchString(seen) {
+				t.Error(seen)
+			}
+			expectText(t, cy.Terminal(), "bo changed its model", "ana changed its model")
+			bo.Stop()
+			time.Sleep(5 * time.Second)
+			expectText(t, cy.Terminal(), "bo shut down.")
+		})
+	}
 }
