@@ -29,6 +29,7 @@ func TestResumeKeepsEdits(t *testing.T) {
 		"a finished run":                 {old: whole + "\n", want: whole + "\n"},
 		"truncated in a quoted cell":     {old: first + second + "3,\"c\n", want: whole},
 		"truncated, with other votes":    {old: first + "2,b,0.4,0.", want: whole},
+		"truncated in a member's name":   {old: strings.TrimSuffix(header, "a\n"), want: whole},
 		"an extra cell":                  {old: first + "2,b,0.25,0.75,yes,1,yes,ok\n" + third, refusal: "line 3"},
 		"a bare quote":                   {old: first + "2,b,0.25,0.75,5\" no,1,yes\n" + third, refusal: "line 3"},
 		"an unclosed quote":              {old: header + "1,a,0.25,0.75,\"no,1,yes\n" + second, refusal: "edited"},

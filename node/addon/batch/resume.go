@@ -96,6 +96,7 @@ func (r *resumer) skipFinished() (at resumePoint, err error) {
 		return at, err
 	}
 	header, _ := lines.Read() // restoreColumns rejects an unreadable header
+	wanted := *r.out.columns
 	copied, err := r.restoreColumns(header)
 	if err != nil {
 		return at, err
@@ -107,6 +108,7 @@ func (r *resumer) skipFinished() (at resumePoint, err error) {
 	}
 	at = resumePoint{end: start + lines.InputOffset(), copied: copied, separator: lines.Comma}
 	if isTruncated := at.end == size && !hasLineBreak; err != nil || isTruncated {
+		*r.out.columns = wanted // the header may lack members, or end within a name
 		return resumePoint{}, err
 	}
 	for {
