@@ -50,7 +50,9 @@ const (
 )
 
 // Warning returns a one-off warning for the owner.
-func Warning(format string, args ...any) Note { return Note{Text: fmt.Sprintf(format, args...)} }
+func Warning(format string, args ...any) Note {
+	return Note{Text: fmt.Sprintf(format, args...), Advice: advice.In(args...)}
+}
 
 // Hint returns a one-off hint for the owner.
 func Hint(format string, args ...any) Note { return Warning(format, args...).AsHint() }

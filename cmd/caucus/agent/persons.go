@@ -28,9 +28,7 @@ func (b builder) checkStatedPersons(d *draft, wanted spec) error {
 		d.lacksPersons = true
 		const text = "no centroids leave, and no categories, since your rows lack the stated persons: %s. " +
 			"Scores may be optimistic, as a person's rows can be in several folds. %v"
-		warning := note.Warning(text, wanted.Person, advice.ChoosePerson)
-		warning.Advice = []advice.Advice{advice.ChoosePerson}
-		b.warn(d, warning)
+		b.warn(d, note.Warning(text, wanted.Person, advice.ChoosePerson))
 	}
 	return nil
 }
