@@ -113,7 +113,7 @@ func randomTable(random *rand.Rand, weights []float64, signal, positive float64)
 	return csv.String()
 }
 
-// TestAlarmRates measures the figures in docs/reference/external-models.md. The models are trained on other rows than the node's table,
+// TestAlarmRates measures the figures in docs/development/decisions/diagnostics.md. The models are trained on other rows than the node's table,
 // so that overfitting cannot hide a weak one.
 func TestAlarmRates(t *testing.T) {
 	random := rand.New(rand.NewPCG(5, 6))
