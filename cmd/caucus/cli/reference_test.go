@@ -144,78 +144,76 @@ func flagItem(f *pflag.Flag) string {
 	return fmt.Sprintf("- `%s`: %s\n", syntax, description)
 }
 
-const settingsIntro = `# Settings reference
+// settingsOpening has code blocks, so it must not pass through withCode.
+var settingsOpening = withCode(`# Settings reference
 
-These are the settings of "caucus serve". Each is a flag, an environment variable, and a key in the YAML file of --config.
-The key is the flag's name, such as "public-url"; --config itself has none.
+Each setting of "caucus serve" is a flag, an environment variable, and a key in the YAML file of --config. These commands give the same settings:
 
-## Precedence
+`) + textBlock(`caucus serve north.csv --drop postcode --here
+CAUCUS_DATA=north.csv CAUCUS_DROP=postcode CAUCUS_HERE=true caucus serve
+caucus serve --config node.yaml`) + "```yaml\n# node.yaml\ndata: north.csv\ndrop: [postcode]\nhere: true\n```\n\n" +
+	withCode(`"caucus set" prints a running node's settings with their sources, or changes them:
 
-A setting comes from the first of these that has it:
+`) + textBlock(`$ caucus set --drop age
+...
+  SETTING   SOURCE   VALUE
+  drop      set      postcode,age`)
+
+const settingsIntro = `## Precedence
+
+A setting comes from the first of these that has it. Only the columns of --drop add up.
 
 1. The command line.
 2. The environment. An empty variable counts as unset.
-3. The --config file, if the command names it. A plain restart reads that file too, but prefers the saved flags.
-4. The node's last start, which is saved in its state directory.
+3. The --config file. A plain restart reads it again, but prefers the saved flags.
+4. The node's last start.
 5. The default, which is empty or false unless stated.
-
---drop is the exception: the columns of all these add up. "caucus set" prints a running node's settings with their sources.
 
 ## What is saved
 
 - Flags are saved, and so are changes by "caucus set" or the web UI. An empty flag, as in --tunnel=, clears a value.
-- The file is read again at each start, so deleting an entry ends it, even "here: true".
-- So is the environment, but the variables for the name, table and model are saved, and so is one that tightens a restriction. After "CAUCUS_HERE=true", "--here=false" lifts that, and "CAUCUS_HERE=false" does while it is set.
-- These flags apply to one start, though the team that you join or found stays: %s. A join that has not succeeded yet [stays pending](membership.md#pending-joins).
+- The file is not saved, so **deleting an entry ends it, even a restriction** such as "here: true".
+- Of the environment, only the name, table, model and tighter restrictions are saved.
+- These flags apply to one start, though your team or [pending join](membership.md#pending-joins) stays: %s.
 - Changing --data resets %s.
-- "caucus.share" saves and restores only the restrictions, and the weighting that "set" or the web UI has changed. Its other arguments last for one call.
+- "caucus.share" saves only the restrictions, and the weighting that "set" or the web UI has changed.
 
 ### Restrictions
 
-**Omitting a restriction never lifts it:** %s. Suppose that your node ran with "a.csv --drop name --groups 20":
+**Omitting a flag never lifts a restriction:** %s. Suppose that your node ran with "a.csv --drop name --groups 20":
 
 | Next, "caucus serve" with | Drops | Minimum group | Why |
 | --- | --- | --- | --- |
 | "b.csv" | name | 20 | Both are kept, even if b.csv has no such column |
-| "--drop age --groups 10" | name, age | 10 | --drop adds to the list, also as "+age". Other values replace the saved one |
+| "--drop age --groups 10" | name, age | 10 | --drop adds to the list. Other values replace the saved one |
 | "--drop= --drop age" | age | 20 | "--drop=" empties the list first |
 | "--drop= --groups 10 --join LINK" | name | 20 | Flags beside a link may be the inviter's, so they only tighten |
 
 "caucus set" and "caucus.share" add to the list too, and "share(drop=[])" empties it. "node.set(drop=...)" and "PATCH /settings" replace it.
 
-Rerunning an old command states its values again, and so undoes a later "caucus set". A note says if that relaxes a restriction. If it turns --lend back on, you get only the usual lending note. A plain "caucus serve" keeps everything.
+Rerunning an old command states its values again, and so undoes a later "caucus set", also of "--lend=false". A plain "caucus serve" keeps everything. Ctrl-C or a crash during a start loses no restriction, but a start that ends with an error saves nothing.
 
-A start saves what it tightens before it contacts anybody, so Ctrl-C or a crash loses no restriction, and no end of --lend, --hand-out, --tunnel, --allow-guessing or --allow-origin. If it was to lend --answers in place of the model, lending ends. --test and --id also withhold data, so only a completed start ends them. The next start has any question or error that was still to come. A start that ends with an error saves nothing.
-
-An invitation never replaces the column of your --person. Nor does its "--groups 0" replace your 20: that would send no centroids, but list categories of only 5 rows.
 If a new table lacks the column of --person, no centroids or categories leave until you name another column, or clear it.
 
 ### Consents
 
---lend, --answers, --send-rows, --hand-out and --test are saved with the team and the task that they were given for, and nothing is shared unless both match. If one differs, the setting is turned off, with a note.
+--lend, --answers, --send-rows, --hand-out and --test hold for the team and the task that they were given for. If either changes, the setting is turned off, with a note.
 
 | What happens | The setting |
 | --- | --- |
-| The node joins another team, by any link or token file, or leaves its own | Ends, even if the node had no teammate yet |
-| The table has another target, or none of its features, as after overwriting the file | Ends |
+| The node joins another team, or leaves its own | Ends, even if the node had no teammate yet |
+| The table has another target, or none of its features | Ends |
 | The table has a further column | Stays, but --send-rows leaves that column blank |
 | A removal replaces the team's token, or you rejoin the same team | Stays |
 | The start states it: as a flag, a variable, or in a --config file that the command names | Is given anew, for this task and for the team of this start's link |
 
-If --answers lapses, --lend ends, so the model never takes the place of its predictions. A lapsed --hand-out keeps its hidden test, and hides the same rows when you set it again.
+If --answers ends, so does --lend. A lapsed --hand-out hides the same rows when you set it again.
 
 ### Changing a running node
 
-"caucus set", "node.set" and the web UI never publish an edit of a file that the node has read.
+"caucus set", "node.set" and the web UI never publish an edit of a file that the node has read. These changes keep the model and table: --here, --members-only, --groups, --name, "--lend=false", "--send-rows=false" and the weighting.
 
-| Change | Files |
-| --- | --- |
-| --here, --members-only, --groups, --name, "--lend=false", "--send-rows=false", the weighting | The node keeps its model and table, even if the file is edited or gone |
-| Any other, and "--here=false" with --test or --send-rows | It reads its files again. If one has changed or moved, or is a pipe, it refuses, and asks for a restart |
-| An upload, or the newest table that a teammate hands out | It reads that new data |
-
-Lent predictions are made again after a change of --groups. If the file of --answers has changed, they are withdrawn until a restart.
-A folder is compared by the names, sizes and times of its files. If a CSV file lists images, only edits of that list are noticed.
+Any other reads the files again, as does "--here=false" with --test or --send-rows. If a file has changed or moved, the node refuses, and asks for a restart. In a CSV list of images, it notices only edits of that list.
 
 ## Formats
 
@@ -250,7 +248,7 @@ func settingsReference() string {
 		return strings.Join(names, ", ")
 	}
 	perTable := slices.DeleteFunc(settings.KeysWith(settings.PerTable), func(k settings.Key) bool { return k.Is(settings.Restriction) })
-	page := generated + withCode(fmt.Sprintf(settingsIntro, list(settings.KeysWith(settings.OneStart)), list(perTable), list(settings.KeysWith(settings.Restriction))))
+	page := generated + settingsOpening + withCode(fmt.Sprintf(settingsIntro, list(settings.KeysWith(settings.OneStart)), list(perTable), list(settings.KeysWith(settings.Restriction))))
 	for _, group := range flagGroups(serveCommand()) {
 		page += "\n## " + group.title + "\n\n| Flag | Environment variable | Description |\n| --- | --- | --- |\n"
 		for _, f := range visibleFlags(group.flags) {
