@@ -46,8 +46,9 @@ func TestATestFileIsGroupedByPerson(t *testing.T) {
 		if warns(repeated) || !warns(once) {
 			t.Errorf("the notes are %q with ids, and %q without", repeated.Notes, once.Notes)
 		}
-		if e := onFile(t, n, visits(test, 51)); !warns(e) {
-			t.Errorf("persons in two batches have the notes %q", e.Notes)
+		long := onFile(t, n, visits(test, 200)) // each person has rows in every batch
+		if got, want := long.Members[0].Low, once.Members[0].Low; math.Abs(got-want) > 0.002 || warns(long) {
+			t.Errorf("a long file moves the CI's lower end from %v to %v, with the notes %q", want, got, long.Notes)
 		}
 	})
 }

@@ -43,7 +43,7 @@ var (
 	RowsSent     = warning("rows_sent", "The rows were sent to the members, without the target column.")
 
 	Ungrouped = warning("ungrouped", "if a person has several rows in this file, the 95% CIs may be too narrow"+
-		`{{with .column}}. To group them, give each row its {{printf "%.40s" .}}, and sort the file by it{{end}}`)
+		`{{with .column}}. To group them, give each row its {{printf "%.40s" .}}{{end}}`)
 	UngroupedLabelled = warning("ungrouped", "if a person has several labelled rows, the 95% CIs may be too narrow")
 
 	FittedOnFile  = warning("fitted_on_file", "these rows match labelled rows that the weights were fitted on, so the ensemble's score may be optimistic")

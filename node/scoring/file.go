@@ -72,7 +72,6 @@ func (e *Evaluator) Evaluate(ctx context.Context, v *team.View, q api.TestTable,
 		}
 		if len(waiting) >= fileBatchRows {
 			e.addFile(ctx, board, waiting)
-			persons.endBatch()
 			waiting = nil
 		}
 		more := e.sentRows(&board.Evidence, finder, part.Rows, part.Truth, votes)

@@ -12,8 +12,7 @@ import (
 type personGroups struct {
 	table       *dataset.Dataset // may be nil
 	numbers     map[string]int   // by id, from 1 in order of appearance
-	scored      int              // the highest number in earlier batches; only that person's rows can continue
-	isUngrouped bool             // some row could not join the other rows of its person
+	isUngrouped bool             // some row has no id
 	known       int              // the number of new rows with a target whose id is also in the table
 }
 
@@ -38,7 +37,6 @@ func (p *personGroups) setCase(row *validation.Row, columns input.Names, cell fu
 	if p.numbers[id] == 0 {
 		p.numbers[id] = len(p.numbers) + 1
 	}
-	p.isUngrouped = p.isUngrouped || p.numbers[id] < p.scored
 	row.Case = p.table.Len() + p.numbers[id] // lower cases are those of the table
 }
 
@@ -52,9 +50,6 @@ func (p *personGroups) notes(ungrouped *note.Kind) (notes note.List) {
 	}
 	return notes
 }
-
-// endBatch records that all rows so far have been scored.
-func (p *personGroups) endBatch() { p.scored = len(p.numbers) }
 
 // cellOf returns a stored value as it stood in its file. The parsed number would merge ids of over 15 digits.
 func cellOf(v table.Value) string {

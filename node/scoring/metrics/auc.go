@@ -1,8 +1,6 @@
 package metrics
 
 import (
-	"slices"
-
 	"gonum.org/v1/gonum/floats"
 
 	"caucus/ml/metric"
@@ -19,15 +17,12 @@ type BinaryVote struct {
 func AUCRange(votes []BinaryVote) []float64 {
 	var p scorer
 	var targets metric.Targets
-	cases, previous := 0, 0
-	for _, v := range slices.SortedStableFunc(slices.Values(votes), func(a, b BinaryVote) int { return a.Case - b.Case }) {
-		if v.Case == 0 || v.Case != previous {
-			cases++
-		}
-		p.add(truth{label: v.Label, caseID: cases}, floats.MaxIdx(v.Probabilities), 0, v.Probabilities)
+	var cases caseIDs
+	for _, v := range votes {
+		id := cases.of(v.Case)
+		p.add(truth{label: v.Label, caseID: id}, floats.MaxIdx(v.Probabilities), 0, v.Probabilities)
 		p.keepLast()
-		targets.Add(float64(v.Label), cases)
-		previous = v.Case
+		targets.Add(float64(v.Label), id)
 	}
 	return p.interval(metric.AUC, targets, metric.AUC.Score(targets, p.kept))
 }

@@ -44,7 +44,7 @@ type Accumulator struct {
 	halvings int            // of the sample
 
 	rows, nobody int // number of rows, and of rows that no member got right
-	cases        int // number of independent samples: duplicates, or one person's rows, count as one; see caseSums
+	cases        caseIDs
 	confusion    [][]int
 	forAnyone    [][]int      // confusion matrix of Ensembles.Anyone
 	calibration  [10]api.Sure // sums for the calibration curve, binned by the ensemble prediction's confidence
@@ -112,15 +112,13 @@ func indicator(yes bool) int {
 }
 
 // Add counts one row, given its true target and each member's vote. Pass an abstention for a vote that must not be scored.
-func (b *Accumulator) Add(answer string, votes []vote.Ballot) {
-	b.cases++
-	b.AddDependent(answer, votes)
-}
+func (b *Accumulator) Add(answer string, votes []vote.Ballot) { b.AddToCase(0, answer, votes) }
 
-// AddDependent is like Add for a row that is not independent of the previous one: a duplicate, or a row of the same person.
-func (b *Accumulator) AddDependent(answer string, votes []vote.Ballot) {
+// AddToCase is like Add for a row that depends on all others with its key, as duplicates or one person's rows do.
+// The key 0 is for an independent row.
+func (b *Accumulator) AddToCase(key int, answer string, votes []vote.Ballot) {
 	actual, known := b.read(answer)
-	actual.caseID = b.cases
+	actual.caseID = b.cases.of(key)
 	if !known {
 		b.unknown, b.example = b.unknown+1, answer
 		if len(b.classes) == 0 {

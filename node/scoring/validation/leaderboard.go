@@ -31,7 +31,6 @@ type LeaderboardBuilder struct {
 	origins  []map[vote.Origin]int // for each voter, how many votes were on new rows, out of fold, on training rows, etc.
 	bounds   []*api.UpperBound     // for each voter, its score on rows that it may have trained on
 	twins    []int                 // for each voter, how many rows have the same features as several of its training rows
-	lastCase int                   // Row.Case of the previous row, to count duplicates or one person's rows as one case
 	hasRows  bool                  // some row was added, even if nobody voted on it
 }
 
@@ -68,18 +67,8 @@ func (b *LeaderboardBuilder) add(row Row, factors []weight.Factors) {
 			b.twins[j]++
 		}
 	}
-	add := b.sums.Add
-	if row.Case != 0 && row.Case == b.lastCase {
-		add = b.sums.AddDependent
-	}
-	add(row.Target, b.votes(vote.Rank, row, b.combiner.Method, factors))
-	b.lastCase = row.Case
+	b.sums.AddToCase(row.Case, row.Target, b.votes(vote.Rank, row, b.combiner.Method, factors))
 	b.hasRows = true
-}
-
-// sortedByCase returns a copy of rows in the order that add needs.
-func sortedByCase(rows []Row) []Row {
-	return slices.SortedStableFunc(slices.Values(rows), func(a, b Row) int { return cmp.Compare(a.Case, b.Case) })
 }
 
 // comparable returns the rows on which members can be compared fairly. For each member, it drops the rows that the member
@@ -138,7 +127,7 @@ func (r *Result) Leaderboard(method, audience string, notes ...note.Note) *api.E
 // addCrossValidated scores rows that the weights were fitted on.
 func (b *LeaderboardBuilder) addCrossValidated(rows []Row) {
 	factors := b.foldFactors()
-	for _, row := range sortedByCase(b.comparable(rows)) {
+	for _, row := range b.comparable(rows) {
 		b.add(row, factors[row.Index%folds])
 	}
 }
@@ -211,7 +200,7 @@ func (b *LeaderboardBuilder) AddFile(rows []Row) map[identity.ID]FileResult {
 	for j, s := range b.credibility {
 		b.credibility[j] = cmp.Or(s, old[j])
 	}
-	for _, row := range sortedByCase(b.comparable(rows)) {
+	for _, row := range b.comparable(rows) {
 		b.add(row, factors)
 	}
 	for _, row := range rows {
