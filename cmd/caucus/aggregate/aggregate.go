@@ -37,6 +37,7 @@ type Order string
 const (
 	AsTyped  Order = "as you typed them"
 	AsInFile Order = "in the order of the file's columns"
+	AsInCard Order = "in the order of the first node's features"
 )
 
 // A Result is the vote on one row.

@@ -3,9 +3,7 @@ package cli
 import (
 	"bufio"
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"os"
 	"regexp"
 	"strconv"
@@ -20,7 +18,6 @@ import (
 	"caucus/ml"
 	"caucus/node/addon/batch"
 	"caucus/node/model/upstream/curl"
-	"caucus/node/note"
 )
 
 const irisFeatures = 4
@@ -45,16 +42,16 @@ func aggregateCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "aggregate [URL...] [NUMBER... | NAME=VALUE... | FILE]",
 		Short: "Take a majority vote of model servers, without a node",
-		Long: `Send one row to model servers, such as Flask apps, and print the majority vote,
-or the median in regression. Each URL may also be a curl command or @FILE. The
-flags apply to all of them. Each server first gets some test rows.
+		Long: `Send a row to model servers, such as Flask apps, and print the majority vote,
+or the median in regression. A URL may also be a curl command or @FILE. Each
+server first gets some test rows. For a file with the target, print the score of
+each server and of the vote.
 
-For a file, every row is predicted. If it has the target, this prints the score
-of each server and of the vote, and --save writes the predictions.
-
-Four numbers are an Iris flower. Without arguments, it prompts for three URLs
-and those numbers. If you answer the first prompt with a number, the URLs come last.`,
-		Example: `  caucus aggregate localhost:5001 localhost:5002 localhost:5003 5.1 3.5 1.4 0.2
+Without arguments, it prompts for three URLs and the four numbers of an Iris
+flower; you may start with the numbers. If the URLs are Caucus nodes with
+another table, it asks for their features by name. Empty means unknown.`,
+		Example: `  caucus aggregate
+  caucus aggregate localhost:5001 localhost:5002 5.1 3.5 1.4 0.2
   caucus aggregate localhost:5001 localhost:5002 Sex=female Age=29
   caucus aggregate localhost:5001 localhost:5002 test.csv --weights 2,1`,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -65,7 +62,7 @@ and those numbers. If you answer the first prompt with a number, the URLs come l
 		},
 	}
 	cmd.Flags().StringSliceVar(&a.weights, "weights", nil, "Vote `WEIGHTS` in the order of the URLs, such as 2,1,0.5, or as URL=WEIGHT pairs (default: 1 each)")
-	cmd.Flags().StringVar(&a.save, "save", "", "`OUT.csv`, OUT.parquet or OUT.xlsx: write the predictions for a file there")
+	cmd.Flags().StringVar(&a.save, "save", "", "Write the predictions to `OUT.csv`, .parquet or .xlsx")
 	cmd.Flags().BoolVar(&a.json, "json", false, "Print the predictions, each vote and any scores as JSON")
 	declareProbeFlags(cmd, &a.given)
 	cmd.Flags().Lookup("label").Usage = "Target `COLUMN` (default: one with a name such as target, label or species)"
@@ -114,8 +111,7 @@ func (a *aggregation) parse(args []string) error {
 	return nil
 }
 
-// run prompts for the URLs and numbers that are missing, and prints the vote. The prompts match, word for word, those of
-// the script that this command replaces.
+// run prompts for the URLs and values that are missing, and prints the vote.
 func (a *aggregation) run(ctx context.Context, in *bufio.Reader) error {
 	stopExiting := exitOnInterrupt(ctx)
 	defer stopExiting()
@@ -123,11 +119,6 @@ func (a *aggregation) run(ctx context.Context, in *bufio.Reader) error {
 	task, err := appOptions(wanted)
 	if err != nil {
 		return err
-	}
-	if n := len(task.Columns); n > irisFeatures && a.file == "" && a.pairs == nil && len(a.row) == 0 {
-		const text = "the prompts ask for only 4 of your %d features. " +
-			"To send all, give the URLs, and then NAME=VALUE pairs or a file"
-		show(note.Notice(text, n))
 	}
 	if a.urls == nil {
 		a.names = []string{"KNN", "RandForest", "SVM"}
@@ -148,55 +139,27 @@ func (a *aggregation) run(ctx context.Context, in *bufio.Reader) error {
 		if err != nil {
 			return err
 		}
-		return a.voteOnRow(ctx, p, row)
+		return a.voteOnRow(ctx, p, row, false)
+	}
+	return a.voteOnPromptedRow(ctx, p, in)
+}
+
+// voteOnPromptedRow asks for the features by name if the nodes or the flags describe a table other than Iris. Otherwise,
+// and if the user has already given numbers, the row is the four numbers of the original script.
+func (a *aggregation) voteOnPromptedRow(ctx context.Context, p *aggregate.Poll, in *bufio.Reader) (err error) {
+	if a.row == nil {
+		stated := ml.Card{Columns: p.Task.Columns, Labels: p.Task.Labels}
+		if nodes := p.Cards(ctx); needsNames(stated, nodes) {
+			row, err := promptByName(in, append([]ml.Card{stated}, nodes...))
+			if err != nil {
+				return err
+			}
+			p.AdoptTask(nodes)
+			return a.voteOnRow(ctx, p, row, false)
+		}
 	}
 	if a.row, err = promptFeatures(in, a.row); err != nil {
 		return err
 	}
-	return a.voteOnRow(ctx, p, classicRow(p, a.row))
-}
-
-// promptURLs reads the URL of each named model. If row is empty and the first input is a number, the user is giving the
-// features first, as the original script wanted them. Then it reads the whole row before the URLs, and returns it too.
-func promptURLs(in *bufio.Reader, names []string, row ml.Row) (urls []string, _ ml.Row, _ error) {
-	for len(urls) < len(names) {
-		text, err := prompt(in, "Enter the base URL for the "+names[len(urls)]+" model: ")
-		if err != nil {
-			return nil, nil, err
-		}
-		x, err := strconv.ParseFloat(text, 64)
-		if err != nil || urls != nil || row != nil {
-			urls = append(urls, text)
-			continue
-		}
-		if row, err = promptFeatures(in, ml.Row{ml.Number(x)}); err != nil {
-			return nil, nil, err
-		}
-	}
-	return urls, row, nil
-}
-
-// promptFeatures reads the features that row lacks.
-func promptFeatures(in *bufio.Reader, row ml.Row) (ml.Row, error) {
-	for len(row) < irisFeatures {
-		text, err := prompt(in, fmt.Sprintf("Enter the value of feature %d: ", len(row)+1))
-		if err != nil {
-			return nil, err
-		}
-		if x, err := strconv.ParseFloat(text, 64); err == nil {
-			row = append(row, ml.Number(x))
-		} else {
-			fmt.Println("Invalid input. Please enter a numerical value.")
-		}
-	}
-	return row, nil
-}
-
-func prompt(in *bufio.Reader, question string) (string, error) {
-	fmt.Print(question)
-	line, err := in.ReadString('\n')
-	if errors.Is(err, io.EOF) && line == "" {
-		return "", errors.New("the input ended before all questions were answered")
-	}
-	return strings.TrimSpace(line), nil
+	return a.voteOnRow(ctx, p, classicRow(p, a.row), p.Task.Number == nil)
 }

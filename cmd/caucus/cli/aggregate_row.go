@@ -64,14 +64,15 @@ func namedRow(p *aggregate.Poll, wanted loader.Spec, pairs []string) (input.Rows
 	return input.Rows{Names: input.NewNames(names), Values: []ml.Row{row}}, nil
 }
 
-// voteOnRow prints each vote. Only the result goes to standard output, where scripts read it.
-func (a *aggregation) voteOnRow(ctx context.Context, p *aggregate.Poll, row input.Rows) error {
-	printsIndex := a.pairs == nil && p.Task.Number == nil // as the original script does
+// voteOnRow prints each vote. Only the result goes to standard output, where scripts read it. With printsIndex,
+// that is the index of the class, as in the original script.
+func (a *aggregation) voteOnRow(ctx context.Context, p *aggregate.Poll, row input.Rows, printsIndex bool) error {
 	result := p.Ask(ctx, row)[0]
 	for i, v := range result.Votes {
+		v.Label = clean(v.Label)
 		switch {
 		case v.Reason != "":
-			say("%s does not vote: %s", v.Name, v.Reason)
+			say("%s does not vote: %s", v.Name, clean(v.Reason))
 		case printsIndex:
 			say("%s says %v (%s)", v.Name, *v.Prediction, v.Label)
 		case p.Apps[i].Reads() != "":
@@ -109,7 +110,7 @@ func printWarnings(p *aggregate.Poll) {
 			show(note.Notice("%s: %s", app.Name, warning))
 		}
 		needsProbe = needsProbe || wire.AsRefusal(app.Err) != nil || warnings != nil
-		if app.IsLocalNode() {
+		if app.IsLocalNode() && p.GuessedOrder != aggregate.AsInCard { // prompts by name show whose table it is
 			nodes = append(nodes, curl.Display(app.Source))
 		}
 	}
