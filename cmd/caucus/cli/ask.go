@@ -29,7 +29,7 @@ type asker struct {
 }
 
 func (a *asker) flags(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&a.node, "node", "", "`NAME` of a node on this machine, or the URL of any, also as URL#password=PASSWORD (default: the one started last on this machine)")
+	cmd.Flags().StringVar(&a.node, "node", "", "`NAME` of a local node, or any URL[#password=PASSWORD] (default: the newest local node)")
 	cmd.Flags().BoolVar(&a.json, "json", false, "Print the full response as JSON")
 }
 
@@ -75,7 +75,7 @@ func (a *asker) find(running []api.Running) (*api.Client, error) {
 		if len(running) == 0 {
 			return nil, errors.New(`no node is running on this machine. Start one with "caucus up" or "caucus serve", or name one with --node URL`)
 		}
-		if len(running) > 1 && !a.hasNamedDefault {
+		if len(running) > 1 && !isOneDemo(running) && !a.hasNamedDefault {
 			a.hasNamedDefault = true
 			say("Using %s (%s), the newest of %d nodes. --node chooses another.",
 				clean(running[0].Name), strings.TrimPrefix(running[0].URL, "http://"), len(running))
@@ -103,6 +103,11 @@ func (a *asker) find(running []api.Running) (*api.Client, error) {
 		}
 	}
 	return c, nil
+}
+
+// isOneDemo reports whether a single "caucus up" runs all these nodes.
+func isOneDemo(running []api.Running) bool {
+	return !slices.ContainsFunc(running, func(r api.Running) bool { return !r.IsDemo || r.PID != running[0].PID })
 }
 
 // namesModel reports whether an argument names a model file rather than a feature value.
@@ -141,8 +146,7 @@ func ask[T any](cmd *cobra.Command, a *asker, send request[T], show func(T)) err
 
 // countingFlags declares the flags that say how votes are combined into one prediction.
 func countingFlags(cmd *cobra.Command, o *api.Options) {
-	cmd.Flags().StringVar(&o.Method, "method", "", "Voting `METHOD`: majority (count the classes), soft (average the probabilities), "+
-		"learnt (use weights from validation) or auto (the default weighting)")
+	cmd.Flags().StringVar(&o.Method, "method", "", "Voting `METHOD`: majority, soft (mean probability), learnt (weights from validation) or auto (the default)")
 	cmd.Flags().Func("for", "`WHOSE` rows these are: me (your model may get extra weight) or anyone (default: the node's setting)", func(whom string) error {
 		o.For = whom
 		if whom != api.ForMe && whom != api.ForAnyone {
@@ -150,13 +154,13 @@ func countingFlags(cmd *cobra.Command, o *api.Options) {
 		}
 		return nil
 	})
-	const help = "`CLASS=P`: predict that class from this probability on; may be repeated. Or balanced: divide each probability by the class's share of your table"
+	const help = "Decision threshold as `CLASS=P`, repeatable; or balanced, which divides each probability by the class's share of your table"
 	cmd.Flags().Func("threshold", help, o.Threshold.Add)
 }
 
 // overrulingFlags declares the flags with which one request overrules the node's choice of weights and models.
 func overrulingFlags(cmd *cobra.Command, o *api.Options) {
-	const help = "Fix the vote weights as `NAME=WEIGHT` pairs, such as knn=2,svm=1; unnamed members get 1, and 0 excludes one"
+	const help = "Fixed `NAME=WEIGHT` pairs, such as knn=2,svm=0; other members get 1"
 	var pairs []string
 	cmd.Flags().Func("weights", help, func(text string) error {
 		more, err := csv.NewReader(strings.NewReader(text)).Read()
@@ -168,7 +172,7 @@ func overrulingFlags(cmd *cobra.Command, o *api.Options) {
 		return err
 	})
 	cmd.Flags().BoolVar(&o.Live, "live", false,
-		"Query the models of online members instead of matching their lent predictions by id, as for edited rows")
+		"Query online members instead of using their lent predictions, as for edited rows")
 }
 
 // checkThreshold rejects a --threshold that does not fit the node's classes.

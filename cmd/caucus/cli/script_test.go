@@ -77,7 +77,7 @@ func runScripts(t *testing.T, folder string, env map[string]string) {
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": exits, "answers": answers, "eventually": eventually, "keep": keep, "ctrl-c": ctrlC, "numbered": numbered,
-			"made-up": madeUp, "truncate": truncate, "at-most": atMost,
+			"made-up": madeUp, "truncate": truncate, "at-most": atMost, "as-in-readme": asInReadme,
 		},
 	})
 }
@@ -200,6 +200,20 @@ func atMost(ts *testscript.TestScript, _ bool, args []string) {
 	}
 	if words := len(strings.Fields(text)); words > limit {
 		ts.Fatalf("%d words, and the limit is %d:\n%s", words, limit, text)
+	}
+}
+
+// as-in-readme COMMAND FILE: the file must have exactly the output that the README shows below the command.
+func asInReadme(ts *testscript.TestScript, _ bool, args []string) {
+	readme, err := os.ReadFile("../../../README.md")
+	ts.Check(err)
+	transcript := regexp.MustCompile(`(?ms)^\$ [^\n]*caucus ` + regexp.QuoteMeta(args[0]) + "\n(.*?)^(```|\\$ )").FindSubmatch(readme)
+	if transcript == nil {
+		ts.Fatalf("the README lacks the command %s", args[0])
+	}
+	got := strings.ReplaceAll(ts.ReadFile(args[1]), "\r\n", "\n")
+	if got = strings.TrimLeft(got, "\n"); got != string(transcript[1]) { // a terminal echoes what ttyin has typed
+		ts.Fatalf("the output is:\n%s\nbut the README shows:\n%s", got, transcript[1])
 	}
 }
 
