@@ -87,7 +87,7 @@ func run(ctx context.Context, args []string) int {
 		return terminal.ExitInterrupted
 	}
 	if cmd == root && len(args) > 0 {
-		err = withCommand(args, err)
+		err = withCommand(root, args, err)
 	}
 	code := 1
 	if e, ok := errors.AsType[*terminal.ExitError](err); ok {
@@ -136,13 +136,11 @@ func newRoot() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "caucus",
 		Short: "A peer-to-peer ensemble",
-		Long: `Caucus is a peer-to-peer ensemble.
-
-Each node serves one model, discovers its peers by gossip, and combines their
-votes into one prediction.`,
-		Example: `  caucus up                          # run a demo team of three nodes
-  caucus serve titanic.csv           # train a model and serve it
-  caucus consensus 5.1 3.5 1.4 0.2   # get the ensemble prediction`,
+		Long: `Caucus is a peer-to-peer ensemble. Each node serves one model, discovers its
+peers by gossip, and combines their votes.`,
+		Example: `  caucus up
+  caucus consensus 5.1 3.5 1.4 0.2
+  caucus serve titanic.csv --label Survived`,
 		Version:       version(),
 		SilenceErrors: true,
 		SilenceUsage:  true,
@@ -151,18 +149,21 @@ votes into one prediction.`,
 		root.AddGroup(&cobra.Group{ID: id, Title: title})
 		for _, c := range commands {
 			c.GroupID = id
+			c.SuggestFor = firstGuesses[c.Name()]
 			c.Flags().SortFlags = false
 			root.AddCommand(c)
 		}
 	}
-	add("run", "Run nodes:", upCommand(), serveCommand(), joinCommand(), asking(setCommand), psCommand(), stopCommand(),
-		asking(inviteCommand), asking(removeCommand), leaveCommand())
-	add("ask", "Predict:", asking(consensusCommand), asking(predictCommand), aggregateCommand())
-	add("learn", "Evaluate:", asking(evaluateCommand), asking(marksCommand), asking(labelCommand), asking(weightsCommand))
-	add("look", "Inspect:",
-		hintsCommand(), asking(membersCommand), asking(monitorCommand), asking(roundsCommand), asking(compareCommand),
-		privacyCommand(), asking(doctorCommand), probeCommand())
-	add("more", "Other:", trainCommand(), exportCommand(), tableCommand(), asking(packCommand), versionCommand(), healthcheckCommand())
+	add(everyday, "Everyday commands:",
+		upCommand(), serveCommand(), joinCommand(), asking(membersCommand), asking(consensusCommand), asking(evaluateCommand))
+	add("nodes", "Nodes and the team:",
+		asking(setCommand), psCommand(), stopCommand(), asking(inviteCommand), asking(removeCommand), leaveCommand())
+	add("models", "Models:",
+		trainCommand(), asking(predictCommand), exportCommand(), asking(packCommand), aggregateCommand(), probeCommand())
+	add("scores", "Weights and tests:", asking(labelCommand), asking(weightsCommand), asking(marksCommand), tableCommand())
+	add("inspect", "Inspect:",
+		hintsCommand(), asking(monitorCommand), asking(roundsCommand), asking(compareCommand), privacyCommand(), asking(doctorCommand))
+	add("more", "Other:", versionCommand(), healthcheckCommand())
 	root.PersistentFlags().Bool("verbose", false, "Print all hints, not only the first")
 	root.AddCommand(saveExportCommand(), findNodeCommand())
 	root.SetHelpCommandGroupID("more")
@@ -172,7 +173,11 @@ votes into one prediction.`,
 		return pflag.NormalizedName(settings.Unalias(name))
 	})
 	root.SetFlagErrorFunc(withAdvice)
-	formatFlags(root)
+	root.SetHelpFunc(showHelp)
+	root.SetUsageFunc(func(cmd *cobra.Command) error { // for "caucus help" with an unknown topic
+		cmd.Print(shortHelp(cmd, widthOf(os.Stderr)))
+		return nil
+	})
 	return root
 }
 
@@ -210,21 +215,55 @@ func withAdvice(cmd *cobra.Command, err error) error {
 	return err
 }
 
+// firstGuesses has the words that users try in place of each command.
+var firstGuesses = map[string][]string{
+	"members":   {"status", "list", "team"},
+	"consensus": {"explain"},
+	"evaluate":  {"score", "leaderboard", "test"},
+	"set":       {"config"},
+	"ps":        {"list"},
+	"invite":    {"ui"},
+	"remove":    {"kick"},
+	"train":     {"fit"},
+	"doctor":    {"status"},
+}
+
+// guessedFlags has the first guesses that mean a flag of their command, and what that does.
+var guessedFlags = map[string]struct{ flag, about string }{
+	"explain": {"--why VALUES", "Explain a prediction"},
+	"ui":      {"--page", "Print your link to the web UI"},
+}
+
 // withCommand turns an unknown-command error into a hint for common mistakes, such as "caucus iris.csv" without "serve".
-func withCommand(args []string, err error) error {
+// A first guess is not taken for a folder of that name, nor for a typo: cobra would also suggest up and ps for "ui".
+func withCommand(root *cobra.Command, args []string, err error) error {
+	first := args[0]
+	if meant := suggestions(root, strings.ToLower(first)); meant != nil {
+		return fmt.Errorf("unknown command %q. Did you mean this?\n%s", first, strings.TrimSuffix(twoColumns(meant, widthOf(os.Stderr)), "\n"))
+	}
+	if !state.Exists(first) && !isTableFile(first) && !strings.Contains(first, "#join=") {
+		return err
+	}
 	words := make([]string, len(args))
 	for i, arg := range args {
 		words[i] = quote(arg)
 	}
-	switch first := args[0]; {
-	case first == "status":
-		return fmt.Errorf("unknown command status. To list the team, run: %s members. To diagnose problems: %[1]s doctor", programName())
-	case first == "explain":
-		return fmt.Errorf("unknown command explain. To explain a prediction, run: %s consensus --why VALUES", programName())
-	case state.Exists(first) || isTableFile(first) || strings.Contains(first, "#join="):
-		return fmt.Errorf("a command is missing. To start a node, run: %s serve %s", programName(), strings.Join(words, " "))
+	return fmt.Errorf("a command is missing. To start a node, run: %s serve %s", programName(), strings.Join(words, " "))
+}
+
+// suggestions returns the commands for which a word is a first guess.
+func suggestions(root *cobra.Command, word string) (meant []helpItem) {
+	for _, c := range root.Commands() {
+		if !slices.Contains(c.SuggestFor, word) {
+			continue
+		}
+		item := helpItem{programName() + " " + c.Name(), c.Short}
+		if guessed, ok := guessedFlags[word]; ok {
+			item = helpItem{item.name + " " + guessed.flag, guessed.about}
+		}
+		meant = append(meant, item)
 	}
-	return err
+	return meant
 }
 
 // exitOnInterrupt makes Ctrl-C exit the program until stop is called. Use it around reads from standard input, which a

@@ -26,18 +26,15 @@ func consensusCommand(a *asker) *cobra.Command {
 		Use:     "consensus [MODEL] VALUES... | FILE.csv | IMAGE | FOLDER",
 		Aliases: []string{"ask"},
 		Short:   "Query all models, and print the ensemble prediction",
-		Long: `Query all models, and print the ensemble prediction with each model's vote.
+		Long: `Query all models, and print the ensemble prediction with each vote. Give the
+values in column order, or as NAME=VALUE. MODEL is a model file or a packed team,
+which needs no node.
 
-Give the feature values in column order, or as NAME=VALUE.
-
-For a file, every row is predicted. The output adds columns for the prediction,
-the agreement (the share of the weight that voted for it), and each member's vote.
-
-With a model file or a packed team as MODEL, no running node is needed.`,
+For a file, each row gets the prediction, the agreement (the share of the weight
+that voted for it) and the votes.`,
 		Example: `  caucus consensus 5.1 3.5 1.4 0.2
-  caucus consensus Sex=female Age=29 Pclass=1
-  caucus consensus --here 5.1 3.5 1.4 0.2
   caucus consensus new.csv --save out.csv
+  caucus consensus Sex=female Age=29 Pclass=1
   caucus consensus parts/ --save out.parquet
   caucus consensus rose.jpg
   caucus consensus team.caucus new.csv --save out.csv`,
@@ -108,13 +105,13 @@ For a plain mean of such files: pandas.concat(map(pandas.read_csv, files)).group
 
 // fileFlags declares the flags for predicting all rows of a file.
 func fileFlags(cmd *cobra.Command, f *batch.File) {
-	cmd.Flags().StringVar(&f.Data, "data", "", "`FILE.csv` with the rows to predict, or - for standard input")
-	cmd.Flags().StringVar(&f.Save, "save", "", "`OUT.csv`, OUT.parquet or OUT.xlsx: write the predictions there (default: print them)")
+	cmd.Flags().StringVar(&f.Data, "data", "", "Predict the rows of `FILE.csv`; - is standard input")
+	cmd.Flags().StringVar(&f.Save, "save", "", "Write the predictions to `OUT.csv`, .parquet or .xlsx")
 	cmd.Flags().BoolVar(&f.Check, "check", false, "Also write OUT-to-check.csv: the rows with low confidence")
-	cmd.Flags().BoolVar(&f.Sure, "sure", false, "Add a column with each prediction's probability, or the half-width of its 90% prediction interval")
+	cmd.Flags().BoolVar(&f.Sure, "sure", false, "Add each prediction's probability, or the half-width of its 90% prediction interval")
 	cmd.Flags().BoolVar(&f.Resume, "resume", false, "Continue OUT where the last run stopped")
-	cmd.Flags().StringVar(&f.Layout.Sheet, "sheet", "", "`NAME` of the sheet, if FILE is an .xlsx file (default: the first one with a table)")
-	cmd.Flags().StringVar(&f.Like, "like", "", "`SAMPLE.csv`: write exactly its columns, such as those of a sample submission; by default --for anyone")
+	cmd.Flags().StringVar(&f.Layout.Sheet, "sheet", "", "`NAME` of the Excel sheet (default: the first with a table)")
+	cmd.Flags().StringVar(&f.Like, "like", "", "Write exactly the columns of `SAMPLE.csv`, such as a sample submission; by default --for anyone")
 	cmd.Flags().BoolVar(&f.Probabilities, "probabilities", false, "Add a probability column for each class")
 }
 

@@ -34,12 +34,11 @@ func evaluateCommand(a *asker) *cobra.Command {
 		Use:   "evaluate [FILE.csv | FOLDER]",
 		Short: "Score each model and the ensemble",
 		Long: `Score each model and the ensemble, and rank them by AUC, or in regression by RMSE.
+On its own training rows, a model is scored out of fold.
 
-Without a file, it uses your node's table and labelled rows. The table is not sent to anyone,
-unless you turn on --send-rows. Members who do also report their scores alone and together.
-If your team has a hidden test (--test or --hand-out), it shows that leaderboard.
-A file needs a target column. Its other columns are sent to the members.
-On its own training rows, a model is scored by its out-of-fold predictions.`,
+A file needs the target; its other columns are sent to the members. Without a file,
+this shows the leaderboard of your team's hidden test, or uses your labelled rows and
+your table, which is sent only with --send-rows.`,
 		Example: `  caucus evaluate
   caucus evaluate --save report.html
   caucus evaluate --save scores.csv

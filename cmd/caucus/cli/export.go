@@ -27,9 +27,8 @@ func exportCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "export FILE --save NAME.caucus",
 		Short: "Export your model as a file for your teammates",
-		Long: `Export your model as a file that you can send by email. This needs no node and no network.
-
-The file has the same content as a lent model, and no training rows. A teammate adds it to their ensemble with --with.`,
+		Long: `Export your model as a file, without a node or a network. Like a lent model, it
+has no training rows. A teammate adds it with --with.`,
 		Example: `  caucus export site.csv --label diagnosis --save north.caucus
   caucus privacy north.caucus
   caucus serve mine.csv --with north.caucus,south.caucus --here`,

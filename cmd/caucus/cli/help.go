@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"slices"
@@ -57,18 +58,128 @@ func flagGroups(cmd *cobra.Command) (groups []flagGroup) {
 	return groups
 }
 
-// formatFlags makes the help of all commands use flagsHelp.
-func formatFlags(root *cobra.Command) {
-	cobra.AddTemplateFunc("flagsHelp", flagsHelp)
-	const standard = "Flags:\n{{.LocalFlags.FlagUsages | trimTrailingWhitespaces}}"
-	root.SetUsageTemplate(strings.Replace(root.UsageTemplate(), standard, "{{flagsHelp . | trimTrailingWhitespaces}}", 1))
+// everyday is the group of the commands that "caucus -h" lists.
+const everyday = "everyday"
+
+// everydayFlags has the flags that -h lists. For any other command, it lists all.
+var everydayFlags = map[string]string{
+	"up":        "data label nodes no-browser",
+	"serve":     "label model join name tunnel lend",
+	"join":      "data label model name lend",
+	"consensus": "save probabilities why here node json",
+	"evaluate":  "label save node json",
+	"set":       "model lend drop members-only node",
+	"train":     "label model params save",
+	"export":    "label model drop save",
+	"aggregate": "weights save json data",
+	"probe":     "data label reply",
+	"label":     "answer undo node",
+	"privacy":   "save node json",
 }
 
-// flagsHelp lists a command's flags in groups, wrapped to the terminal's width. In a pipe, each flag has one line, for grep.
-func flagsHelp(cmd *cobra.Command) (text string) {
-	width, _, _ := term.GetSize(int(os.Stdout.Fd())) // 0 or less if that is no terminal
-	for _, group := range flagGroups(cmd) {
-		text += fmt.Sprintf("%s:\n%s\n", group.title, group.flags.FlagUsagesWrapped(max(width, 0)))
+// showHelp prints the short help for -h, and else the complete one.
+func showHelp(cmd *cobra.Command, args []string) {
+	help := completeHelp
+	if slices.Contains(args, "-h") && !slices.Contains(args, "--help") {
+		help = shortHelp
 	}
-	return text
+	fmt.Fprint(cmd.OutOrStdout(), help(cmd, widthOf(os.Stdout)))
+}
+
+// widthOf returns the number of columns of a terminal, or 0 for a file or a pipe.
+func widthOf(f *os.File) int {
+	width, _, _ := term.GetSize(int(f.Fd())) // after an error, it is 0 or less
+	return max(width, 0)
+}
+
+// shortHelp has a command's usage, its first examples and its everyday flags.
+func shortHelp(cmd *cobra.Command, width int) string {
+	const examples = 2
+	var flags []*pflag.Flag
+	for name := range strings.FieldsSeq(everydayFlags[cmd.Name()]) {
+		flags = append(flags, cmd.Flags().Lookup(name))
+	}
+	if flags == nil && cmd.HasParent() {
+		flags = slices.DeleteFunc(visibleFlags(cmd.LocalFlags()), func(f *pflag.Flag) bool { return f.Name == "help" })
+	}
+	lines := slices.Collect(strings.Lines(cmd.Example))
+	return joinSections(
+		wrapProse(cmd.Short+".", width),
+		section("Usage:", usage(cmd, width)),
+		commandList(cmd, func(group string) bool { return group == everyday || group == "" }, width),
+		section("Examples:", strings.Join(lines[:min(examples, len(lines))], "")),
+		section("Flags:", flagList(flags, width)),
+		wrapProse(fmt.Sprintf("Complete help: %s --help", cmd.CommandPath()), width),
+	)
+}
+
+func completeHelp(cmd *cobra.Command, width int) string {
+	sections := []string{
+		wrapProse(cmp.Or(cmd.Long, cmd.Short+"."), width),
+		section("Usage:", usage(cmd, width)),
+		section("Aliases:", wrap(strings.Join(cmd.Aliases, ", "), "  ", width)),
+		commandList(cmd, func(string) bool { return true }, width),
+		section("Examples:", cmd.Example), // not wrapped, so that they can be pasted
+	}
+	for _, group := range flagGroups(cmd) {
+		sections = append(sections, section(group.title+":", flagList(visibleFlags(group.flags), width)))
+	}
+	sections = append(sections, section("Global flags:", flagList(visibleFlags(cmd.InheritedFlags()), width)))
+	if cmd.HasAvailableSubCommands() {
+		sections = append(sections, wrapProse(fmt.Sprintf("Help on a command: %s COMMAND -h, or --help for all its flags.", cmd.CommandPath()), width))
+	}
+	return joinSections(sections...)
+}
+
+func usage(cmd *cobra.Command, width int) string {
+	if cmd.HasAvailableSubCommands() {
+		return "  " + cmd.CommandPath() + " COMMAND [flags]"
+	}
+	return wrap(cmd.UseLine(), "  ", width)
+}
+
+// commandList returns a section for each wanted group of subcommands.
+func commandList(cmd *cobra.Command, isWanted func(group string) bool, width int) string {
+	var sections []string
+	for _, group := range append(slices.Clone(cmd.Groups()), &cobra.Group{Title: "Commands:"}) {
+		var items []helpItem
+		for _, c := range cmd.Commands() {
+			if c.GroupID == group.ID && isWanted(group.ID) && !c.Hidden {
+				items = append(items, helpItem{fmt.Sprintf("%-*s", c.NamePadding(), c.Name()), c.Short})
+			}
+		}
+		sections = append(sections, section(group.Title, twoColumns(items, width)))
+	}
+	return joinSections(sections...)
+}
+
+func flagList(flags []*pflag.Flag, width int) string {
+	items := make([]helpItem, len(flags))
+	for i, f := range flags {
+		items[i] = describeFlag(f)
+	}
+	return twoColumns(items, width)
+}
+
+func visibleFlags(set *pflag.FlagSet) (flags []*pflag.Flag) {
+	set.VisitAll(func(f *pflag.Flag) {
+		if !f.Hidden {
+			flags = append(flags, f)
+		}
+	})
+	return flags
+}
+
+// describeFlag returns how a flag is typed, and its description, which ends with any default.
+func describeFlag(f *pflag.Flag) helpItem {
+	value, about := pflag.UnquoteUsage(f)
+	isZero := slices.Contains([]string{"", "false", "0", "0s", "[]"}, f.DefValue)
+	if !isZero && !strings.Contains(about, "(default: ") {
+		about += " (default: " + f.DefValue + ")"
+	}
+	syntax := strings.TrimSpace("--" + f.Name + " " + value)
+	if f.Shorthand != "" {
+		syntax = "-" + f.Shorthand + ", " + syntax
+	}
+	return helpItem{syntax, about}
 }

@@ -41,7 +41,7 @@ func hintsCommand() *cobra.Command {
 			return nil
 		},
 	}
-	cmd.Flags().StringVar(&a.node, "node", "", "Query the node at `URL` (default: the one started last on this machine)")
+	cmd.Flags().StringVar(&a.node, "node", "", "`URL` of the node (default: the newest local node)")
 	return cmd
 }
 

@@ -49,7 +49,7 @@ func inviteCommand(a *asker) *cobra.Command {
 	cmd.Flags().BoolVar(&password, "password", false, "Print the node's API password instead")
 	cmd.Flags().BoolVar(&page, "page", false, "Print your own link to the web UI instead; it contains the password")
 	cmd.Flags().BoolVar(&metricsToken, "metrics-token", false, "Print the read-only token for /metrics instead")
-	cmd.Flags().BoolVar(&rotate, "rotate-password", false, "Replace the password and print the new one; the node keeps its identity and team")
+	cmd.Flags().BoolVar(&rotate, "rotate-password", false, "Replace the password, and print the new one")
 	cmd.MarkFlagsMutuallyExclusive("metrics-token", "rotate-password")
 	cmd.MarkFlagsMutuallyExclusive("metrics-token", "password")
 	cmd.MarkFlagsMutuallyExclusive("metrics-token", "page")

@@ -25,7 +25,7 @@ type labelledFile struct {
 
 func (a *labelledFile) flags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&a.file, "data", "", "`FILE.csv` with labelled rows")
-	cmd.Flags().StringVar(&a.sheet, "sheet", "", "`NAME` of the sheet, if FILE is an .xlsx file (default: the first one with a table)")
+	cmd.Flags().StringVar(&a.sheet, "sheet", "", "`NAME` of the Excel sheet (default: the first with a table)")
 	cmd.Flags().StringVar(&a.column, "label", "", "Target `COLUMN` (default: the node's target)")
 }
 
@@ -45,10 +45,9 @@ func labelCommand(a *asker) *cobra.Command {
 		Use:     "label [FILE.csv | VALUES...]",
 		Aliases: []string{"feedback"},
 		Short:   "Add labelled rows, to fit the voting weights",
-		Long: `Add labelled rows, on which the node fits the voting weights. Members get their features, and the targets
-only after --share.
-For a row that it was trained on, a model gives its out-of-fold prediction. If it has none, such a row can lower its
-weight, but never raise it.`,
+		Long: `Add labelled rows, on which the node fits the voting weights. Members get their
+features, and the targets only after --share. On its own training rows, a model
+is scored out of fold.`,
 		Example: `  caucus label labelled.csv
   caucus label 5.1 3.5 1.4 0.2 --answer setosa
   caucus label --undo`,

@@ -22,8 +22,8 @@ func marksCommand(a *asker) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "marks [NUMBER]",
 		Short: "List your hidden tests, and save their leaderboards",
-		Long: `List the current and past hidden tests that your node has run with --hand-out or --test.
-Given a test's number, show its leaderboard with exact scores.`,
+		Long: `List your node's hidden tests (--hand-out, --test), or show the exact leaderboard
+of test NUMBER.`,
 		Example: `  caucus marks
   caucus marks 1 --save scores.csv`,
 		Args: cobra.MaximumNArgs(1),

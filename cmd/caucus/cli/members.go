@@ -174,6 +174,6 @@ func healthcheckCommand() *cobra.Command {
 			return c.Ready(cmd.Context())
 		},
 	}
-	cmd.Flags().StringVar(&a.node, "node", "", "`URL` of the node (default: the one started last on this machine)")
+	cmd.Flags().StringVar(&a.node, "node", "", "`URL` of the node (default: the newest local node)")
 	return cmd
 }

@@ -18,13 +18,11 @@ func monitorCommand(a *asker) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "monitor [NAME]",
 		Short: "Watch a node's joins, failures, votes and gossip live",
-		Long: `Print a node's recent events, and then each new one, until you press Ctrl-C:
-joins, failures, recoveries, votes, gossiped rounds, repairs and changes of
-weight. Votes and weights are recorded only while somebody watches. No event has
-a feature value. With --json, each line is one object.
+		Long: `Print a node's events until Ctrl-C: joins, failures, votes, gossip, repairs and
+weights, without feature values. Votes and weights are recorded only while
+somebody watches. With --json, each line is one object.
 
-The exit code is 0 if the node shuts down gracefully, and 1 if it is killed or
-sends nothing for a minute.`,
+The exit code is 0 if the node shuts down, and 1 if it is killed or silent for a minute.`,
 		Example: `  caucus monitor
   caucus monitor --node knn --json | jq 'select(.kind == "gossip")'`,
 		Args:       cobra.MaximumNArgs(1),

@@ -18,9 +18,8 @@ func packCommand(a *asker) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "pack FILE",
 		Short: "Save the whole team as one model file",
-		Long: `Save the whole team as one model file, which predicts offline.
-
-The file has your model and those that teammates lend (--lend). Your node must be running; theirs need not be.`,
+		Long: `Save your running node's model and all lent ones (--lend) as one file, which
+predicts offline.`,
 		Example: `  caucus pack titanic.caucus
   caucus serve --model-file titanic.caucus`,
 		RunE: func(cmd *cobra.Command, args []string) error {

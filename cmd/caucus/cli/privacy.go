@@ -24,11 +24,10 @@ func privacyCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "privacy [FILE]",
 		Short: "Report what data leaves your machine, and how to stop it",
-		Long: `Print the privacy report: what data leaves your machine, with the actual values, how much has left so far,
-and how to stop it.
+		Long: `Report what data leaves your machine, how much has left, and how to stop it.
 
-Given a table or a model file, report what would leave, without starting a node. This takes the
-flags of "caucus serve". Given a .caucus file, report what the file contains.`,
+For a table or a model file, with the flags of "caucus serve", report what would
+leave. For a .caucus file, report what it contains.`,
 		Example: `  caucus privacy
   caucus privacy north.caucus
   caucus privacy lab.csv --label diagnosis --groups 20 --save privacy.html`,

@@ -30,11 +30,9 @@ func probeCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "probe URL",
 		Short: "Test a model server, and print the command that serves it",
-		Long: `Send test rows to a model server, such as a Flask app, without a node. It shows
-one request and its reply, how Caucus reads them, and the command that starts
-a node. If it finds no prediction, as in a web page, it proposes a --reply.
-
-URL may also be a curl command, as from a browser's "Copy as cURL", or @FILE.`,
+		Long: `Send test rows to a model server, such as a Flask app. Print a request, how
+Caucus reads the reply, and the command that starts a node. URL may also be a
+curl command, as from a browser's "Copy as cURL", or @FILE.`,
 		Example: `  caucus probe localhost:5000 --data heart.csv --label target
   caucus probe @request.txt --data heart.csv --reply 'Result: (\w+)'`,
 		Args: func(_ *cobra.Command, args []string) error {

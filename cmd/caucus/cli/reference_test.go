@@ -43,10 +43,15 @@ func cliReference() string {
 	root.InitDefaultCompletionCmd()
 	commands := slices.DeleteFunc(slices.Clone(root.Commands()), func(c *cobra.Command) bool { return !c.IsAvailableCommand() })
 	page := generated + "# CLI reference\n\nData goes to standard output, and messages to standard error. " +
-		"Each flag is described once; `caucus COMMAND --help` prints all of a command's flags." +
-		"\n\n| Command | Description |\n| --- | --- |\n"
-	for _, c := range commands {
-		page += fmt.Sprintf("| [`%s`](#caucus-%[1]s) | %s |\n", c.Name(), inline(c.Short))
+		"`caucus COMMAND -h` prints a command's everyday flags, and `--help` all.\n\n"
+	for _, group := range root.Groups() {
+		var links []string
+		for _, c := range commands {
+			if c.GroupID == group.ID {
+				links = append(links, fmt.Sprintf("[`%s`](#caucus-%[1]s)", c.Name()))
+			}
+		}
+		page += fmt.Sprintf("- **%s** %s\n", group.Title, strings.Join(links, ", "))
 	}
 	described := flagIndex{}
 	for _, f := range visibleFlags(serveCommand().Flags()) {
@@ -64,10 +69,9 @@ func cliReference() string {
 	return page + fmt.Sprintf(exitCodes, terminal.ExitUsage, terminal.ExitNoQuorum, terminal.ExitNotJoined, terminal.ExitInterrupted)
 }
 
-const warningsAndHints = "A line that begins with `Note:` is a warning: the result may be wrong, or data leave or are lost. " +
-	"Anything else is a `Hint:`. A command prints all warnings, and at most one hint: the first that you can act on. " +
-	"With `--verbose` or `--json`, it prints all hints, as `doctor`, `compare`, `probe` and `hints` always do. " +
-	"Every command takes `--verbose`, and it is never saved.\n"
+const warningsAndHints = "A `Note:` is a warning: the result may be wrong, or data leave or are lost. " +
+	"A command prints all of them, and at most one `Hint:`. " +
+	"`--verbose` and `--json` print all hints, as `doctor`, `compare`, `probe` and `hints` always do.\n"
 
 const exitCodes = `## Exit codes
 
@@ -90,12 +94,12 @@ func commandReference(c *cobra.Command, described flagIndex) string {
 		}
 		usage, about = c.CommandPath()+" "+strings.Join(names, "|"), c.Short+"."
 	}
-	text := "## " + c.CommandPath() + "\n\n" + markdown(about) + textBlock(usage)
+	text := "## " + c.CommandPath() + "\n\n`" + strings.TrimSuffix(usage, " [flags]") + "`\n\n" + markdown(about)
 	if len(c.Aliases) > 0 {
 		text += "Aliases: `" + strings.Join(c.Aliases, "`, `") + "`\n\n"
 	}
 	if c.Example != "" {
-		text += "Examples:\n\n" + textBlock(regexp.MustCompile(`(?m)^  `).ReplaceAllString(c.Example, ""))
+		text += textBlock(regexp.MustCompile(`(?m)^  `).ReplaceAllString(c.Example, ""))
 	}
 	if c.Name() == "join" { // its description refers to the flags of serve
 		return text
@@ -140,8 +144,8 @@ func (index flagIndex) list(c *cobra.Command, link string) string {
 }
 
 func flagItem(f *pflag.Flag) string {
-	syntax, description := describeFlag(f)
-	return fmt.Sprintf("- `%s`: %s\n", syntax, description)
+	item := describeFlag(f)
+	return fmt.Sprintf("- `%s`: %s\n", item.name, inline(item.about))
 }
 
 // settingsOpening has code blocks, so it must not pass through withCode.
@@ -255,34 +259,11 @@ func settingsReference() string {
 			if serveFlags.Lookup(f.Name) == nil {
 				continue
 			}
-			syntax, description := describeFlag(f)
-			page += fmt.Sprintf("| `%s` | `%s` | %s |\n", syntax, settings.EnvName(f.Name), description)
+			item := describeFlag(f)
+			page += fmt.Sprintf("| `%s` | `%s` | %s |\n", item.name, settings.EnvName(f.Name), inline(item.about))
 		}
 	}
 	return page + withCode(otherVariables)
-}
-
-func visibleFlags(set *pflag.FlagSet) (flags []*pflag.Flag) {
-	set.VisitAll(func(f *pflag.Flag) {
-		if !f.Hidden {
-			flags = append(flags, f)
-		}
-	})
-	return flags
-}
-
-// describeFlag returns how a flag is typed, and its description in Markdown, which ends with any default.
-func describeFlag(f *pflag.Flag) (syntax, description string) {
-	value, description := pflag.UnquoteUsage(f)
-	isZero := slices.Contains([]string{"", "false", "0", "0s", "[]"}, f.DefValue)
-	if !isZero && !strings.Contains(description, "(default: ") {
-		description += " (default: " + f.DefValue + ")"
-	}
-	syntax = strings.TrimSpace("--" + f.Name + " " + value)
-	if f.Shorthand != "" {
-		syntax = "-" + f.Shorthand + ", " + syntax
-	}
-	return syntax, inline(description)
 }
 
 // markdown converts a help text. A paragraph with an indented line keeps its layout.

@@ -18,8 +18,8 @@ func removeCommand(a *asker) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "remove NAME",
 		Short: "Remove a member from the team",
-		Long: `Remove a member from the team. It cannot rejoin with the old join link. In a terminal, you are asked to confirm,
-and whether to keep the members that are offline. If the team has an administrator, only that node can remove members.`,
+		Long: `Remove a member, who cannot rejoin with the old join link. If the team has an
+administrator, only that node can do so.`,
 		Example: `  caucus remove svm
   caucus remove svm --yes --keep-offline
   caucus remove caucus-2 --keep-token`,
@@ -96,7 +96,7 @@ func leaveCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "leave",
 		Short: "Leave your team",
-		Long:  "Leave your team. Your node keeps running alone, and the others don't wait for it. This also ends a pending join.",
+		Long:  "Leave your team, or end a pending join. Your node keeps running alone.",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			c, err := a.client(cmd.Context())
@@ -114,6 +114,6 @@ func leaveCommand() *cobra.Command {
 			return nil
 		},
 	}
-	cmd.Flags().StringVar(&a.node, "node", "", "`URL` of the node (default: the one started last on this machine)")
+	cmd.Flags().StringVar(&a.node, "node", "", "`URL` of the node (default: the newest local node)")
 	return cmd
 }

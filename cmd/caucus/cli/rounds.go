@@ -17,12 +17,10 @@ func roundsCommand(a *asker) *cobra.Command {
 	var follow bool
 	cmd := &cobra.Command{
 		Use:   "rounds",
-		Short: "Show the team's recent predictions, and who voted for what",
-		Long: `Show the team's recent rounds. A round is one prediction for a single row.
-The table has the oldest first; --json prints GET /rounds, which has the newest first.
-
-Rounds spread by gossip, without their feature values, and also reach members that were
-offline. Each node shares up to 10 rounds at once, and then one a second.`,
+		Short: "Show the team's recent predictions and votes",
+		Long: `Show the team's recent rounds, the oldest first; with --json, the newest first.
+A round is the prediction for one row. Rounds spread by gossip, without their
+feature values.`,
 		Example: `  caucus rounds
   caucus rounds --follow --json | jq .votes`,
 		Args: cobra.NoArgs,
@@ -33,7 +31,7 @@ offline. Each node shares up to 10 rounds at once, and then one a second.`,
 			return ask(cmd, a, call((*api.Client).Rounds), showRounds)
 		},
 	}
-	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "keep printing new rounds; with --json, one object per line")
+	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "Keep printing new rounds; with --json, one object per line")
 	return cmd
 }
 

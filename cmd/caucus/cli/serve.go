@@ -22,15 +22,13 @@ func serveCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "serve [FILE] [LINK]",
 		Short: "Run a node that serves one model",
-		Long: `Run a node that serves one model and votes with its team.
-
-FILE is a table to train on, a model file or a YAML config. LINK is a join link.
-The node prints the command that teammates run to join. Across networks, one
-member needs --tunnel or a public URL.
+		Long: `Run a node that serves one model and votes with its team. FILE is a table to
+train on, a model file or a YAML config. LINK is a teammate's join link. Across
+networks, one member needs --tunnel or a public URL.
 
 Settings are saved: "caucus serve" alone restarts the node and rejoins its team.
 Each is also an environment variable (CAUCUS_PUBLIC_URL for --public-url) and a
-key in the --config file (public-url).`,
+key in the --config file.`,
 		Example: `  caucus serve titanic.csv --label Survived
   caucus serve --join "https://ab12.ngrok-free.app/#join=..."
   caucus serve --data titanic.csv --model boost --lend

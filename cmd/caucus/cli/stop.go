@@ -20,9 +20,9 @@ func stopCommand() *cobra.Command {
 	var only bool
 	cmd := &cobra.Command{
 		Use:   "stop NAME",
-		Short: "Stop one of your nodes on this machine gracefully",
+		Short: "Stop one of your nodes on this machine",
 		Long: `Stop one of your nodes, as Ctrl-C does. NAME is a name or address from
-"caucus ps". The nodes of "caucus up" stop together, unless you add --only.`,
+"caucus ps". The nodes of "caucus up" stop together.`,
 		Example: `  caucus stop ana-tree
   caucus stop randforest --only`,
 		SuggestFor: []string{"down", "kill"},
@@ -37,7 +37,7 @@ func stopCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&node, "node", "", "The node's `NAME`, in place of the argument")
-	cmd.Flags().BoolVar(&only, "only", false, `Stop only this node of "caucus up", so that the others carry on`)
+	cmd.Flags().BoolVar(&only, "only", false, `Stop only this node of "caucus up"`)
 	return cmd
 }
 

@@ -25,9 +25,8 @@ func tableCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "table LINK",
 		Short: "Download the training table that a teammate hands out",
-		Long: `Download the training table that a teammate hands out, as CSV. Paste the join link, or the whole line that they sent.
-
-This needs no node. A node that joins without its own table downloads it automatically.`,
+		Long: `Download the training table that a teammate hands out, as CSV, without a node.
+A node that joins without its own table does so by itself.`,
 		Example: `  caucus table "https://ab12.ngrok-free.app/#join=..." --save credit.csv`,
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, words []string) error {

@@ -19,10 +19,10 @@ import (
 func weightsCommand(a *asker) *cobra.Command {
 	return &cobra.Command{
 		Use:   "weights [VALUES...]",
-		Short: "Show each member's weight, and whether the ensemble beats your model",
-		Long: `Compare the ensemble with your model on your own rows, and show the leaderboard of "caucus evaluate".
-For an input row, show each member's weight and similarity: its share of the similar training rows.
-That row is sent to the members, as with "caucus consensus", but it is not listed as a round.`,
+		Short: "Show the weights, and whether the ensemble beats your model",
+		Long: `Compare the ensemble with your model on your own rows, and show the leaderboard.
+For an input row, which is sent to the members, show each one's weight and
+similarity: its share of the similar training rows.`,
 		Example: `  caucus weights
   caucus weights Sex=female Age=29 Pclass=1`,
 		RunE: func(cmd *cobra.Command, args []string) error {
