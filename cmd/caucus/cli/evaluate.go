@@ -37,8 +37,8 @@ func evaluateCommand(a *asker) *cobra.Command {
 On its own training rows, a model is scored out of fold.
 
 A file needs the target; its other columns are sent to the members. Without a file,
-this shows the leaderboard of your team's hidden test, or uses your labelled rows and
-your table, which is sent only with --send-rows.`,
+this shows the leaderboard of your team's hidden test, or uses your table and labelled
+rows. The table is sent only with --send-rows.`,
 		Example: `  caucus evaluate
   caucus evaluate --save report.html
   caucus evaluate --save scores.csv
