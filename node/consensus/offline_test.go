@@ -106,6 +106,32 @@ func TestRepliesWarnOfLowRareClassRecall(t *testing.T) {
 	}
 }
 
+func TestARowGetsNoRareClassNoteIfTheModelRulesThatClassOut(t *testing.T) {
+	for name, c := range map[string]struct {
+		model says // the probability of the rare class, whose prior is 5%
+		ranks bool
+		want  bool
+	}{
+		"below the prior":                 {0.04, true, false},
+		"above the prior":                 {0.06, true, true},
+		"probabilities that tell nothing": {0.04, false, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			v := teamOf(0, c.model, c.model)
+			v.Members[1].Rows = 1000
+			v.Members[1].Facts = &ml.Facts{Rare: &ml.Rare{Label: "yes", Rows: 50, Ranks: c.ranks}}
+			_, notes := replies(t, v)
+			alone := strings.Join(predictAlone(t, v, "b", 1).Notes, "\n")
+			if strings.Contains(notes[0], "rare") != c.want || strings.Contains(alone, "rare") != c.want {
+				t.Errorf("the ensemble has the notes %q, and the model alone %q", notes[0], alone)
+			}
+			if !strings.Contains(notes[1], "rare") {
+				t.Errorf("a batch has the notes %q", notes[1])
+			}
+		})
+	}
+}
+
 func TestExactOptionKeepsAllDigits(t *testing.T) {
 	for want, v := range map[string]*team.View{
 		"90,1234567.891,1,1234567.891\n":    teamOf(0, 1234567.891),

@@ -46,8 +46,8 @@ func missesRareClass(s subject) note.List {
 	}
 	var recalls []string
 	for i := range s.Voters {
-		if v := &s.Voters[i]; v.Outcome == api.OK {
-			recalls = appendRecall(recalls, v.Member, predicted)
+		if v := &s.Voters[i]; v.Outcome == api.OK && !s.IsMuted(v.Member) {
+			recalls = appendRecall(recalls, v.Member, v.Ballots, predicted)
 		}
 	}
 	if recalls == nil {
@@ -64,8 +64,8 @@ func missesRareClass(s subject) note.List {
 }
 
 // appendRecall lists up to three models whose held-out recall of a rare class is below 50%, unless that class has just
-// been predicted. It reveals only what the cards say.
-func appendRecall(recalls []string, m *team.Member, predicted string) []string {
+// been predicted or ruled out. It reveals only what the cards and the votes say.
+func appendRecall(recalls []string, m *team.Member, ballots []vote.Ballot, predicted string) []string {
 	const limit = 3
 	if m.Facts == nil || m.Facts.Rare == nil || len(recalls) == limit {
 		return recalls
@@ -74,7 +74,21 @@ func appendRecall(recalls []string, m *team.Member, predicted string) []string {
 	if 2*rare.Found >= rare.Rows || ml.LabelKey(rare.Label) == ml.LabelKey(predicted) {
 		return recalls
 	}
+	if len(ballots) == 1 && rulesOutRareClass(m, ballots[0]) {
+		return recalls
+	}
 	return append(recalls, fmt.Sprintf("%s recalls %d of %d (%.40q)", m.Name, rare.Found, rare.Rows, rare.Label))
+}
+
+// rulesOutRareClass reports whether a vote gives m's rare class less than its prior, so that even a balanced threshold
+// would hardly predict it. That counts only if validation has shown that m's probabilities rank this class.
+func rulesOutRareClass(m *team.Member, b vote.Ballot) bool {
+	rare := m.Facts.Rare
+	k := slices.IndexFunc(m.Classes, func(class string) bool { return ml.LabelKey(class) == ml.LabelKey(rare.Label) })
+	if !rare.Ranks || b.LabelOnly || m.Rows == 0 || k < 0 || k >= len(b.Probabilities) {
+		return false
+	}
+	return b.Probabilities[k] < float64(rare.Rows)/float64(m.Rows)
 }
 
 // noInterval says how to get a prediction interval. A list of rows is mostly for predict(X), which returns none.

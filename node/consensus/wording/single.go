@@ -29,7 +29,7 @@ func OnSingle(view *team.View, asked input.Rows, s *consensus.Single) note.List 
 	if len(s.Ballots) == 1 && first.Abstain == "" && len(m.Classes) > 0 {
 		predicted = m.Classes[first.Label]
 	}
-	if recalls := appendRecall(nil, m, predicted); recalls != nil {
+	if recalls := appendRecall(nil, m, s.Ballots, predicted); recalls != nil {
 		notes = append(notes, note.MissesRareClass.With("recalls", strings.Join(recalls, ", ")))
 	}
 	return notes.ForGuest()
