@@ -328,3 +328,14 @@ func TestPartitionedParquetFolderIsOneTable(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestACutOffListOfMissingFeaturesIsNotShownAsComplete(t *testing.T) {
+	reply := api.Consensus{Label: "yes", Invited: 2, Counted: 2, Shares: map[string]float64{"yes": 1}, Votes: []api.Vote{
+		{Name: "ana", Outcome: api.OK, Label: "yes", Lacks: []string{"age", "sex"}},
+		{Name: "bo", Outcome: api.OK, Label: "yes", Lacks: []string{"fare", "age", "sex"}},
+	}}
+	const want = "ana: voted without age, sex\nbo: voted without several features, such as fare\n"
+	if got := playNode(t, func(api.Table) any { return reply })(0, "consensus 1"); !strings.HasSuffix(got, want) {
+		t.Errorf("got %s", got)
+	}
+}

@@ -88,6 +88,8 @@ func voteRemarks(c api.Consensus) (remarks []string) {
 	for _, v := range c.Votes {
 		var text string
 		switch {
+		case v.Outcome == api.OK && len(v.Lacks) == ml.MaxNamedColumns: // the list may be cut off
+			text = "voted without several features, such as " + v.Lacks[0]
 		case v.Outcome == api.OK && v.Lacks != nil:
 			text = "voted without " + strings.Join(v.Lacks, ", ")
 		case v.Outcome == api.OK || v.Needed != nil || v.Reason == "":

@@ -66,6 +66,7 @@ function saysView({ outcome, needed, down, skipped, label = "", prediction, prob
 function weightView(vote, votes) {
   const weight = share(weightOf(vote), memberColour(vote.name, votes));
   if (vote.trimmed) return [weight, below("trimmed")];
+  if (vote.lacks?.length === 3) return [weight, below(`did not get several features, such as ${vote.lacks[0]}`)]; // the list ends at 3
   if (vote.lacks) return [weight, below(`did not get ${vote.lacks.join(", ")}`)];
   return [weight, (vote.knows ?? 0) >= 1.5 / votes.length && below("has similar rows")]; // clearly more than the others
 }
