@@ -13,6 +13,7 @@ import (
 	"caucus/node"
 	"caucus/node/addon/pack"
 	"caucus/node/api"
+	"caucus/node/note"
 	"caucus/tests/simulation"
 )
 
@@ -68,6 +69,10 @@ func TestAUselessMemberWithManyRowsIsMutedAndNamed(t *testing.T) {
 		w := settledWeights(t, nodes[0])
 		if cy := w.Members[2]; !cy.IsMuted || cy.Counts > 0.001 || !strings.Contains(fmt.Sprint(w.Notes), "Brier loss") {
 			t.Errorf("the owner sees %+v", w)
+		}
+		isHint := func(n note.Note) bool { return n.Severity == note.IsHint }
+		if shown := slices.DeleteFunc(w.NoteList(), isHint); !strings.Contains(shown.Join(), "Brier loss") {
+			t.Errorf("without --verbose, the owner sees only %q", shown.Texts())
 		}
 		c := reply(t, nodes[0], illPatient)
 		notes := fmt.Sprint(c.Notes)

@@ -67,7 +67,7 @@ var kinds = map[api.EventKind]kind{
 }
 
 const (
-	muted    = "%s is muted, since others do far better in this node's validation"
+	muted    = "%s is muted for failing this node's validation"
 	cutOff   = "drain timeout exceeded; cutting off the remaining requests"
 	resigned = "the administrator has left, so any member can now remove another"
 	mismatch = `the members' tables differ ("caucus compare" shows how)`

@@ -81,7 +81,6 @@ var fixes = map[*note.Kind][]advice.Advice{
 	note.SoleRelay:          {advice.OpenTunnel(withTunnel), advice.AskForTunnel},
 	note.LostRelay:          {advice.Reconnect(withTunnel), advice.Rejoin(`--join "https://bo.test/#join=TOKEN"`)},
 	note.HalfOffline:        {advice.Retire},
-	note.Choice:             {advice.ForAnyone},
 	note.ChooseFor:          {advice.ForAnyone, advice.ForMe},
 }
 

@@ -119,7 +119,6 @@ var (
 	OnCentroids = hint("on_centroids", "{{list .members}} "+
 		"{{if .sent}}cannot be scored reliably on your rows, so the weights rest on centroids"+
 		"{{else}}can be scored only on centroids, which may mislead the weights{{end}}.")
-	Choice = hint("choice", "The weights suit rows like your own.")
 )
 
 const notMeasured = "The ensemble has not been evaluated on your rows: "
@@ -134,7 +133,7 @@ var (
 	SelfWeight  = hint("self_weight", "your model has extra weight (self weight) on rows like your own")
 	MostTrusted = hint("most_trusted", "{{.member}} scored best on "+labelledRows)
 
-	AuditFigures = hint("audit", `on {{rows .rows ""}}{{if .centroids}} or their centroids{{end}}, {{.member}} has `+
+	AuditFigures = warning("audit", `on {{rows .rows ""}}{{if .centroids}} or their centroids{{end}}, {{.member}} has `+
 		"{{if .number}}an MAE{{else}}a Brier loss{{end}} of "+
 		"{{off .loss}}, against {{off .best_loss}} for {{if .stand_in}}a built-in model on the table of {{end}}"+
 		"{{.best}} and {{off .baseline}} for the baseline")

@@ -3,8 +3,8 @@ package note
 // Notes on the team. They have no figures, so anyone who can see the members may read them.
 var (
 	Muted = warning("muted", "{{if .swap}}{{list .members}} {{.swap}} It is muted{{else}}"+
-		`{{with .members}}{{list .}} {{ifOne . "is" "are"}}{{else}}it is{{end}} muted, since others `+
-		"{{if .packed}}did far better before the team was packed{{else}}do far better in this node's validation{{end}}"+
+		`{{with .members}}{{list .}} {{ifOne . "is" "are"}}{{else}}it is{{end}} muted for failing `+
+		"{{if .packed}}validation before the team was packed{{else}}this node's validation{{end}}"+
 		"{{end}}").public()
 	Disputed = warning("disputed",
 		"most of the team agrees against the table of {{.member}}"+tableFaults+"Labelled rows decide who is right").public()

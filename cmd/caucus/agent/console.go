@@ -91,10 +91,7 @@ func (h *console) announce(context.Context) error {
 	s.before = h.plan.Last
 	s.noData = h.plan.hasFlowers()
 	s.hasOwnTable = !config.HiddenTest.Takes && *h.shown.Load().Settings.Model != ""
-	if isFirst {
-		s.begin()
-	}
-	h.showCentroids()
+	s.begin()
 	if isFirst && h.OpenPage != nil {
 		h.OpenPage(n.WebUILink())
 	}
@@ -111,16 +108,6 @@ func (h *console) describeModel() []string {
 		lines = append(lines, "It reads "+plain.Line(server.Reads())+".")
 	}
 	return lines
-}
-
-// showCentroids says once in a node's life that centroids of its own table leave.
-func (h *console) showCentroids() {
-	config := h.plan.config
-	isOwnTable := !h.plan.hasFlowers() && config.HiddenTest.Offered == nil && config.HiddenTest.Taken == nil
-	if isOwnTable && config.Groups != nil && firstTime(config.Folder, "groups-told") {
-		const text = "teammates get centroids of your table, each the mean of %d or more rows (--groups 0 sends none)"
-		h.Terminal.Show(note.Notice(text, slices.Min(config.Groups.Rows)))
-	}
 }
 
 // publishPlan publishes the warnings that the console has printed while the running plan was made.

@@ -15,7 +15,6 @@ import (
 	"caucus/internal/plain"
 	"caucus/node"
 	"caucus/node/api"
-	"caucus/node/consensus/wording"
 	"caucus/node/event"
 	"caucus/node/note"
 )
@@ -65,11 +64,12 @@ func (s *screen) follow(n *node.Node, events *event.Reader) {
 	s.invited = nil
 }
 
-// begin prints commands to try next.
+// begin names the command that lists what leaves the machine, once. The built-in Iris table is public, and needs none.
 func (s *screen) begin() {
-	s.Terminal.Printf("Next steps: %s hints%s\n", terminal.Program(), describe.NodeFlag(s.URL()))
-	if !s.Card().IsIris() { // Iris is public
-		s.Terminal.Printf("What leaves this machine: %s privacy%s\n", terminal.Program(), describe.NodeFlag(s.URL()))
+	isPublic := s.Card().IsIris() && !s.hasOwnTable
+	line := "What leaves this machine: " + terminal.Program() + " privacy" + describe.NodeFlag(s.URL())
+	if !isPublic && !s.seen(line) {
+		s.Terminal.Println(line)
 	}
 }
 
@@ -148,11 +148,7 @@ func (s *screen) show(ctx context.Context) {
 	if !isFirst {
 		s.showStatus()
 	}
-	worth := s.EnsembleGain()
-	if worth.Choice != "" {
-		s.Terminal.Show(wording.Choice())
-	}
-	if news := s.newWorth(worth); news != nil && s.before != nil {
+	if news := s.newWorth(s.EnsembleGain()); news != nil && s.before != nil {
 		s.Terminal.Println()
 		for _, line := range news {
 			s.Terminal.Println(plain.Line(line))

@@ -74,6 +74,9 @@ func (r *weightsReport) show(w api.Weights) {
 	repeatsBoard := hasBoard && w.Worth.Rows > 0 && r.board.Board == nil && r.board.HasTeam()
 	if !isAlone && !repeatsBoard {
 		showWorth(w.Worth)
+		if w.Worth.Advice != "" && w.Worth.Fix != nil { // it has just said how to score the teammates
+			r.board.Advice = nil
+		}
 	}
 	switch {
 	case !isAlone:

@@ -40,16 +40,10 @@ func Weights(v *team.View) api.Weights {
 		out.Reason = note.SelfWeight.With().Text
 	}
 	notes := slices.Concat(Audit(v, v.Voters...), out.NoteList(), copies(v), v.Asked.Notes)
-	if out.Worth.Choice != "" {
-		notes = append(notes, Choice())
-	}
 	out.Noted = api.NewNoted(notes)
 	out.Advice = append(notes, onVoters(v)...).Fixes()
 	return out
 }
-
-// Choice is the hint behind api.Worth.Choice.
-func Choice() note.Note { return note.Choice.With().WithFix(advice.ForAnyone) }
 
 // MemberFixes returns the fixes in the notes of OnMember, for all voters.
 func MemberFixes(v *team.View) []advice.Advice { return onVoters(v).Fixes() }

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"caucus/cluster/identity"
+	"caucus/internal/advice"
 	"caucus/ml"
 	"caucus/node/api"
-	"caucus/node/consensus/wording"
 	"caucus/node/note"
 	"caucus/node/team"
 	"caucus/node/team/compare"
@@ -199,7 +199,7 @@ func (r *Result) measureOwnRows(all []Row, doubts map[identity.ID]compare.Mismat
 		choiceMatters = 0.75
 	}
 	if otherTable && v.For == "" && f.SelfWeight >= choiceMatters {
-		own.Choice = wording.Choice().String()
+		own.Choice = advice.ForAnyone.Text
 	}
 	if v.Self.Number != nil {
 		set := r.validationSet(vote.JoinEnsemble, figures, 1, factors)
