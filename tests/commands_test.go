@@ -113,6 +113,9 @@ const hospitals = "python3 make_data.py\n"
 var wantedOutput = map[string][]string{"README.md": {
 	`Caucus itself answers at localhost:5001, localhost:5002, localhost:5003`,
 	`SVM says 1 \(versicolor\)\nConsensus Prediction: 1`, // the apps get no such note
+	`--label "passed" --join`,
+}, "docs/getting-started/quickstart.md": {
+	`passed: yes`,
 }, "docs/getting-started/tutorial.md": {
 	`join +tree joined`,
 	`prediction +round \w+: the ensemble predicted setosa`,
@@ -265,6 +268,7 @@ func writeFiles(t *testing.T, folder string) {
 		return string(content)
 	}
 	example := func(name string) string { return string(must.Value(os.ReadFile("examples/" + name))) }
+	must.NoError(t, os.Mkdir(filepath.Join(folder, "examples"), 0o700))
 	for name, content := range map[string]string{
 		"reviews.csv": "text,sentiment\n" + strings.Repeat("a great and clever film,positive\na dull and tedious plot,negative\n", 20),
 		"titanic.csv": header + rows[:half], "new.csv": header + rows[half:], "test.csv": header + rows[half:],
@@ -272,6 +276,7 @@ func writeFiles(t *testing.T, folder string) {
 		"knn.py": example("flask-apps/knn.py"), "forest.py": example("flask-apps/forest.py"),
 		"svm.py": example("flask-apps/svm.py"), "wrong.py": example("flask-apps/wrong.py"),
 		"forest.onnx": model("iris_forest.onnx"), "wines.json": model("xgboost_wine.json"),
+		"examples/students.csv": example("students.csv"),
 	} {
 		must.WriteFile(t, filepath.Join(folder, name), content)
 	}
