@@ -40,7 +40,7 @@ caucus() {
 	case $* in
 	serve | serve\ --name\ ana) stop ;; # this is how one starts the next day
 	serve*--with=) stop ;; # and this, a lab without its files
-	serve\ titanic.csv\ --label\ Survived | serve\ reviews.csv*) stop ;; # and this, a node with other data
+	serve\ titanic.csv\ --label\ Survived | serve\ students.csv* | serve\ reviews.csv*) stop ;; # and this, a node with other data
 	aggregate) # the reader tries it with the demo, and then starts three apps in its place
 		answers | command caucus aggregate 2>&1
 		stop
@@ -115,7 +115,7 @@ var wantedOutput = map[string][]string{"README.md": {
 	`SVM says 1 \(versicolor\)\nConsensus Prediction: 1`, // the apps get no such note
 	`--label "passed" --join`,
 }, "docs/getting-started/quickstart.md": {
-	`passed: yes`,
+	`last_grade=70\nyes\n`,
 }, "docs/getting-started/tutorial.md": {
 	`join +tree joined`,
 	`prediction +round \w+: the ensemble predicted setosa`,
@@ -276,7 +276,7 @@ func writeFiles(t *testing.T, folder string) {
 		"knn.py": example("flask-apps/knn.py"), "forest.py": example("flask-apps/forest.py"),
 		"svm.py": example("flask-apps/svm.py"), "wrong.py": example("flask-apps/wrong.py"),
 		"forest.onnx": model("iris_forest.onnx"), "wines.json": model("xgboost_wine.json"),
-		"examples/students.csv": example("students.csv"),
+		"students.csv": example("students.csv"), "examples/students.csv": example("students.csv"),
 	} {
 		must.WriteFile(t, filepath.Join(folder, name), content)
 	}
