@@ -1,9 +1,11 @@
-# Prometheus alert rules for Caucus. Scrape every node, and load this file, in prometheus.yml:
+# Prometheus alert rules for Caucus. Each node makes its own metrics token, so give the team one:
+# write the output of "openssl rand -hex 16" to a file, and start every node with --metrics-token-file.
+# Then scrape every node, and load this file, in prometheus.yml:
 #
 #   rule_files: [alerts.yaml]
 #   scrape_configs:
 #     - job_name: caucus
-#       authorization: {credentials_file: /etc/prometheus/caucus-token} # caucus invite --metrics-token
+#       authorization: {credentials_file: /etc/prometheus/caucus-token} # a copy of that file
 #       dns_sd_configs: [{names: [voters.internal], type: A, port: 5001}]
 #
 # After a change, run: promtool test rules alerts_test.yaml
@@ -18,6 +20,15 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} cannot be scraped. Check the process, and the metrics token."
+
+      # A node whose DNS record has gone is no target, so only its teammates can report it. With several teams,
+      # give each a label in its scrape configuration, and copy this rule for each.
+      - alert: CaucusTeamAbsent
+        expr: absent(up{job="caucus"})
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus finds no Caucus node. Check the processes, and the service discovery."
 
       - alert: CaucusNotJoined
         expr: caucus_joined == 0
@@ -48,13 +59,14 @@ groups:
           summary: "The model of {{ $labels.member }} has failed to vote for {{ $labels.instance }}."
 
       # An app that answers with an error status abstains, since it may have refused only that row.
+      # One that hangs has timeouts, while its node stays online.
       - alert: CaucusMemberOnlyAbstains
         expr: >-
-          increase(caucus_votes_total{outcome="abstain"}[10m]) >= 5
+          increase(caucus_votes_total{outcome=~"abstain|timeout|busy"}[10m]) >= 5
           unless ignoring(outcome) increase(caucus_votes_total{outcome="ok"}[10m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.member }} abstains on all requests of {{ $labels.instance }}. caucus doctor on its node says why."
+          summary: "{{ $labels.member }} no longer votes for {{ $labels.instance }} ({{ $labels.outcome }}). caucus doctor on its node says why."
 
       - alert: CaucusModelOverloaded
         expr: increase(caucus_model_shed_requests_total[10m]) > 0

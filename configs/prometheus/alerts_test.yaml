@@ -20,6 +20,29 @@ tests:
             exp_annotations:
               summary: "ana cannot be scraped. Check the process, and the metrics token."
 
+  - name: a team that vanishes from DNS fires after five minutes, and not while one node remains
+    interval: 1m
+    input_series:
+      - series: 'up{job="caucus", instance="ana"}'
+        values: 1x10 stale
+      - series: 'up{job="caucus", instance="bo"}'
+        values: 1x20 stale _x9 1x5
+      - series: 'up{job="other", instance="cy"}'
+        values: 1x40
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: CaucusTeamAbsent
+      - eval_time: 24m
+        alertname: CaucusTeamAbsent
+      - eval_time: 27m
+        alertname: CaucusTeamAbsent
+        exp_alerts:
+          - exp_labels: {severity: critical, job: caucus}
+            exp_annotations:
+              summary: "Prometheus finds no Caucus node. Check the processes, and the service discovery."
+      - eval_time: 32m
+        alertname: CaucusTeamAbsent
+
   - name: a failed join fires after five minutes, until the node joins
     interval: 1m
     input_series:
@@ -118,7 +141,33 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: ana, member: bo, outcome: abstain}
             exp_annotations:
-              summary: "bo abstains on all requests of ana. caucus doctor on its node says why."
+              summary: "bo no longer votes for ana (abstain). caucus doctor on its node says why."
+
+  - name: a model that hangs or is always busy fires, and one that is sometimes late does not
+    interval: 1m
+    input_series:
+      - series: 'caucus_votes_total{instance="ana", member="bo", outcome="ok"}'
+        values: 0+1x10 10x20
+      - series: 'caucus_votes_total{instance="ana", member="bo", outcome="timeout"}'
+        values: 0x10 1+1x20
+      - series: 'caucus_votes_total{instance="ana", member="cy", outcome="ok"}'
+        values: 0x30
+      - series: 'caucus_votes_total{instance="ana", member="cy", outcome="busy"}'
+        values: 0+1x30
+      - series: 'caucus_votes_total{instance="ana", member="di", outcome="ok"}'
+        values: 0+1x30
+      - series: 'caucus_votes_total{instance="ana", member="di", outcome="timeout"}'
+        values: 0+1x30
+    alert_rule_test:
+      - eval_time: 25m
+        alertname: CaucusMemberOnlyAbstains
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: ana, member: bo, outcome: timeout}
+            exp_annotations:
+              summary: "bo no longer votes for ana (timeout). caucus doctor on its node says why."
+          - exp_labels: {severity: warning, instance: ana, member: cy, outcome: busy}
+            exp_annotations:
+              summary: "cy no longer votes for ana (busy). caucus doctor on its node says why."
 
   - name: the first refused request fires
     interval: 1m

@@ -119,7 +119,7 @@ func TestTheAlertRulesPassPromtool(t *testing.T) {
 func TestANewNodeExportsEachSeriesOfTheAlertRules(t *testing.T) {
 	rules, err := os.ReadFile(rulesFolder + "alerts.yaml")
 	must.NoError(t, err)
-	selectors := regexp.MustCompile(`(caucus_\w+)(?:\{(.*?)\})?`).FindAllStringSubmatch(string(rules), -1)
+	selectors := regexp.MustCompile(`(caucus_\w+)(?:\{(.*?)\})?`).FindAllStringSubmatch(withoutAlternatives(string(rules)), -1)
 	if len(selectors) == 0 {
 		t.Fatal("the rules use no metric")
 	}
@@ -134,6 +134,15 @@ func TestANewNodeExportsEachSeriesOfTheAlertRules(t *testing.T) {
 				t.Errorf("no series matches %s", selector[0])
 			}
 		}
+	})
+}
+
+// withoutAlternatives replaces each selector such as m{a=~"1|2"} with m{a="1"} m{a="2"}.
+func withoutAlternatives(rules string) string {
+	selector := regexp.MustCompile(`(\w+\{\w+)=~"(.*?)"\}`)
+	return selector.ReplaceAllStringFunc(rules, func(text string) string {
+		parts := selector.FindStringSubmatch(text)
+		return parts[1] + `="` + strings.ReplaceAll(parts[2], "|", `"} `+parts[1]+`="`) + `"}`
 	})
 }
 
