@@ -54,7 +54,8 @@ func (c contact) lastSeen() time.Time {
 type saved struct {
 	state    membership.State
 	contacts []contact
-	problem  error             // why the contacts could not be read
+	problem  error             // why the contacts could not be decoded
+	err      error             // matches state.ErrUnreadable if any file does
 	texts    map[string]string // the content of each file, so that a restart needs no free disk space
 }
 
@@ -64,6 +65,9 @@ func readSaved(folder *state.Folder) saved {
 	decode := func(file string, content any) error {
 		text, err := folder.ReadFile(file)
 		s.texts[file] = cmp.Or(string(text), "null")
+		if errors.Is(err, state.ErrUnreadable) {
+			s.err = err
+		}
 		if err != nil {
 			return err
 		}

@@ -1,9 +1,6 @@
 package state
 
-import (
-	"os"
-	"path/filepath"
-)
+import "path/filepath"
 
 // Files reads a state directory in the current format. An open Folder is one. For the folder of another node, which may
 // be running or older, use package migrate.
@@ -19,7 +16,7 @@ type Dir string
 func (d Dir) Path(file string) string { return filepath.Join(string(d), file) }
 
 // ReadFile returns the content of a file in the directory.
-func (d Dir) ReadFile(file string) ([]byte, error) { return os.ReadFile(d.Path(file)) }
+func (d Dir) ReadFile(file string) ([]byte, error) { return ReadFile(d.Path(file)) }
 
 // ReadFile returns the content of a file in the folder.
-func (f *Folder) ReadFile(file string) ([]byte, error) { return os.ReadFile(f.Path(file)) }
+func (f *Folder) ReadFile(file string) ([]byte, error) { return ReadFile(f.Path(file)) }

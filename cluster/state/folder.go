@@ -76,12 +76,12 @@ func (d Disk) OpenFolder(root, name string) (*Folder, error) {
 	return nil, fmt.Errorf("100 nodes named %q are running: choose another name", name)
 }
 
-// OpenFree opens root/folder. It returns nil if a running node uses it.
+// OpenFree opens root/folder. It returns nil if a running node uses it, and an error if any file in it cannot be read.
 func (d Disk) OpenFree(root, folder string) (*Folder, error) {
 	f := &Folder{disk: d, path: filepath.Join(root, folder), unwritten: map[string][]byte{}}
 	f.Rename(folder)
-	if err := os.MkdirAll(f.path, 0o700); err != nil {
-		return nil, CannotWrite(f.path, err)
+	if err := MakeDir(filepath.Dir(root), f.path); err != nil {
+		return nil, err
 	}
 	f.lock = flock.New(f.Path(lockFile))
 	free, err := f.tryLock()
@@ -128,6 +128,9 @@ func CheckName(name string) error {
 }
 
 func (f *Folder) load() error {
+	if err := f.CheckReadable(); err != nil {
+		return err
+	}
 	if err := f.read(); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
@@ -170,9 +173,9 @@ func Peek(path string) (Secrets, error) {
 }
 
 func (f *Folder) read() error {
-	b, err := os.ReadFile(f.Path(secretFile))
+	b, err := f.ReadFile(secretFile)
 	if err != nil {
-		return fmt.Errorf("cannot read the key of this node: %w", err)
+		return err
 	}
 	if err := json.Unmarshal(b, &f.secret); err != nil || len(f.secret.Key) != ed25519.SeedSize || len(f.secret.Token) != len(identity.Token{}) {
 		return fmt.Errorf("%s is damaged. Delete it: then this node starts as a new one and must join its team again", f.Path(secretFile))

@@ -19,7 +19,7 @@ type decodeError struct{ error }
 func (e decodeError) Unwrap() []error { return []error{ErrDamaged, e.error} }
 
 // Load returns the file's content. With an error it returns the zero value, and never a part of the content. The error
-// matches fs.ErrNotExist if the file is missing, and ErrDamaged if it cannot be decoded.
+// matches fs.ErrNotExist if the file is missing, ErrDamaged if it cannot be decoded, and otherwise ErrUnreadable.
 func (f File[T]) Load(dir Files) (T, error) {
 	var content, zero T
 	text, err := dir.ReadFile(string(f))
@@ -33,6 +33,7 @@ func (f File[T]) Load(dir Files) (T, error) {
 }
 
 // LoadOrZero is Load for a file that a node can do without: if it is missing or damaged, the result is the zero value.
+// [Folder.CheckReadable] reports an unreadable one.
 func (f File[T]) LoadOrZero(dir Files) T {
 	content, _ := f.Load(dir)
 	return content

@@ -61,13 +61,21 @@ func SyncParent(path string) {
 	}
 }
 
-// Rename renames a file. On Windows it retries for a second, because renaming fails there while another program, such as a
-// virus scanner, has one of the two files open.
+// Rename is os.Rename, and on Windows waits for files that are in use.
 func Rename(from, to string) error {
-	err := os.Rename(from, to)
-	for tries := 0; err != nil && runtime.GOOS == "windows" && tries < 20; tries++ {
+	return retryOnWindows(func() error { return os.Rename(from, to) })
+}
+
+// retryOnWindows retries for a second. There, access to a file can fail while another program, such as a virus scanner,
+// has it open or replaces it.
+func retryOnWindows(access func() error) error {
+	err := access()
+	for range 20 {
+		if runtime.GOOS != "windows" || err == nil || errors.Is(err, fs.ErrNotExist) {
+			break
+		}
 		time.Sleep(50 * time.Millisecond)
-		err = os.Rename(from, to)
+		err = access()
 	}
 	return err
 }

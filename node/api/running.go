@@ -3,6 +3,7 @@ package api
 import (
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/url"
 	"os"
@@ -62,8 +63,8 @@ func (r Running) save(m *machine.Machine, ext string) (remove func(), err error)
 	if err != nil {
 		return nil, err
 	}
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, state.CannotWrite(dir, err)
+	if err := state.MakeDir(m.Home, dir); err != nil {
+		return nil, err
 	}
 	path := filepath.Join(dir, u.Port()+ext)
 	if err := m.Disk(path, text); err != nil {
@@ -98,15 +99,22 @@ func readRecords(m *machine.Machine, ext string) ([]Running, error) {
 	if err != nil {
 		return nil, err
 	}
-	files, _ := os.ReadDir(dir) // ignore the error: the directory is missing until a node has run
+	files, err := state.ReadDir(dir)
+	if err != nil {
+		return nil, err
+	}
 	var found []Running
 	for _, file := range files {
 		path := filepath.Join(dir, file.Name())
 		if filepath.Ext(path) != ext {
 			continue
 		}
+		text, err := state.ReadFile(path)
+		if errors.Is(err, state.ErrUnreadable) {
+			return nil, err
+		}
 		r := Running{path: path}
-		if text, err := os.ReadFile(path); err == nil && json.Unmarshal(text, &r) == nil { // a node may just have removed its file
+		if json.Unmarshal(text, &r) == nil { // a node may just have removed its file
 			found = append(found, r)
 		}
 	}

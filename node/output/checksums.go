@@ -17,10 +17,9 @@ type Checksums string
 // Record notes that the file at path has this content. It is best effort: without a record, the file is only kept.
 func (c Checksums) Record(path string, content []byte, inputs ...string) {
 	record := c.recordOf(path)
-	if record == "" {
+	if record == "" || state.MakeDir(filepath.Dir(string(c)), string(c)) != nil {
 		return
 	}
-	_ = os.MkdirAll(string(c), 0o700) // Replace then fails too
 	if err := state.Replace(record, []byte(checksum(content, inputs))); err != nil {
 		os.Remove(record) // it is outdated
 	}

@@ -219,6 +219,9 @@ func (h *runner) prepare(ctx context.Context, c change) (*plan, error) {
 
 // nextPlan makes the plan for a change of the running node.
 func (h *runner) nextPlan(ctx context.Context, d resume.Decision) (*plan, error) {
+	if err := cmp.Or(h.folder.CheckReadable(), checkSavedNodes(h.Machine)); err != nil {
+		return nil, err
+	}
 	if h.plan.suffices(d) {
 		return h.reusePlan(ctx, d)
 	}

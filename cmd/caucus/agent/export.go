@@ -25,6 +25,9 @@ func (h *Host) Export(ctx context.Context, c settings.Change, defaultName string
 	if given.Data == "" && !given.IsPretrained() {
 		return nil, terminal.UsageError("pass your table, for example: caucus export site.csv --save north.caucus")
 	}
+	if err := checkSavedNodes(h.Machine); err != nil {
+		return nil, err
+	}
 	var none settings.Last
 	c.Related = none.OthersWithTable(given, savedNodes(h.Machine))
 	if root, err := h.Machine.Folder("nodes"); err == nil {
@@ -60,6 +63,15 @@ func (h *Host) Export(ctx context.Context, c settings.Change, defaultName string
 	}
 	h.Terminal.Say("%s", config.LentFileDisclosure())
 	return config.Export(identity.Generate())
+}
+
+// checkSavedNodes returns an error if savedNodes would miss the settings of a node.
+func checkSavedNodes(m *machine.Machine) error {
+	root, err := m.Folder("nodes")
+	if err != nil {
+		return nil // without a home folder, there are none
+	}
+	return migrate.Root(root).CheckReadable()
 }
 
 // savedNodes returns the user's nodes, the newest first.

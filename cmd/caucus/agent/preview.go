@@ -41,6 +41,9 @@ func (h *Host) Preview(ctx context.Context, c settings.Change) (sheet api.Sheet,
 			return sheet, refuseSettings(typed, file.Name)
 		}
 	}
+	if err := checkSavedNodes(h.Machine); err != nil {
+		return sheet, err
+	}
 	request := settings.Request{Given: typed, TaskOf: resume.TaskReader(h.Loader())}
 	nodes := savedNodes(h.Machine)
 	last := settings.Choose(nodes, request)

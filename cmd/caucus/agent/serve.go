@@ -7,6 +7,7 @@ import (
 	"log/slog"
 
 	"caucus/cmd/caucus/agent/resume"
+	"caucus/cmd/caucus/migrate"
 	"caucus/cmd/caucus/settings"
 	"caucus/cmd/caucus/terminal"
 	"caucus/node"
@@ -45,6 +46,9 @@ func (h *Host) Serve(ctx context.Context, c Command) error {
 	config, err := h.configure(given)
 	if err == nil && config.StateRoot == "" {
 		config.StateRoot, err = h.Machine.Folder("nodes")
+	}
+	if err == nil {
+		err = migrate.Root(config.StateRoot).CheckReadable()
 	}
 	if err != nil {
 		return h.logEnd(err)

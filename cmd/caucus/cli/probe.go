@@ -208,8 +208,8 @@ func saveRequest(request string) (path string, err error) {
 	if err != nil {
 		return "", err
 	}
-	if err := os.MkdirAll(folder, 0o700); err != nil {
-		return "", state.CannotWrite(folder, err)
+	if err := state.MakeDir(thisHost.Machine.Home, folder); err != nil {
+		return "", err
 	}
 	path = filepath.Join(folder, strings.ToLower(rand.Text()[:8])+".curl")
 	return path, state.Replace(path, []byte(request+"\n"))

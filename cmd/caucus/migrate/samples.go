@@ -45,7 +45,11 @@ func importSamples(open *state.Folder) error {
 
 func importSample(open *state.Folder, node state.Dir) error {
 	var stored storedSample
-	if text, err := node.ReadFile(sampleFile); err != nil || json.Unmarshal(text, &stored) != nil {
+	text, err := node.ReadFile(sampleFile)
+	if errors.Is(err, state.ErrUnreadable) {
+		return err
+	}
+	if json.Unmarshal(text, &stored) != nil {
 		stored = storedSample{Drawn: sample.MaxRows} // any rows may have left
 	}
 	budget := sample.Budget{Folder: open, Target: lastTarget(node)}

@@ -23,7 +23,7 @@ type Last struct {
 	Privacy  Settings    // the restrictions of that start, without later edits of its --config file
 	Defaults Settings    // those that the node has kept from the release that created it
 	As       string      // the value of --as to try first, until the settings are saved again
-	Notes    []string    // warnings about files that could not be read
+	Notes    []string    // warnings about damaged files
 	Running  bool        // the node is running; set by a caller that finds the folder locked
 	Port     string
 	Membership

@@ -93,7 +93,7 @@ func read(folder *state.Folder) (*record, error) {
 		return &record{Secret: fmt.Sprintf("%x", secret), Lists: map[string]*list{}}, nil
 	}
 	if err != nil && !errors.Is(err, state.ErrDamaged) {
-		return nil, fmt.Errorf("cannot read the list of sent rows: %w", err)
+		return nil, fmt.Errorf("the list of sent rows: %w", err)
 	}
 	if err != nil || !r.isValid() {
 		path := folder.Path(string(listFile))
