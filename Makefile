@@ -10,7 +10,7 @@ CHECKOUT = OMP_NUM_THREADS=1 PYTHONPATH="$(CURDIR)/python" CAUCUS_BIN="$(or $(CA
 # $(call measure,PACKAGE,TEST) runs a benchmark in its folder, where go test shows what it prints.
 measure = go test -C $(1) -tags bench -timeout 1h -run '^$(2)$$'
 
-.PHONY: help up build docs wheel release test test-all test-python pretrained python-lock lint-python engines scoring growth interop interop-lock simulate fuzz faults many vet lint lint-page images joint owners helps verdicts tail contest peers peers-lock speed bench test-compose
+.PHONY: help up build docs wheel release image test test-all test-python pretrained python-lock lint-python engines scoring growth interop interop-lock simulate fuzz faults many vet lint lint-page images joint owners helps verdicts tail contest peers peers-lock speed bench test-compose
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -31,6 +31,10 @@ wheel: release ## build the Python package for this machine into dist
 release: ## build the binaries and Python packages for Linux, macOS and Windows into dist, with checksums and licences
 	rm -rf dist
 	python3 python/tools/release.py $(PLATFORMS)
+
+image: ## after make release, build the container image with the licences: make image [IMAGE=REGISTRY/caucus:TAG]
+	docker build --tag caucus:local .
+	printf 'FROM caucus:local\nCOPY licenses.txt /\n' | docker build --tag $(or $(IMAGE),caucus:local) --file - dist
 
 test: ## run the quick tests, which need only Go
 	go test ./...

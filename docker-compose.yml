@@ -18,6 +18,7 @@ x-node: &node
     CAUCUS_STATE_DIR: /state
   init: true
   read_only: true
+  tmpfs: ["/tmp:mode=1777"]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   restart: unless-stopped

@@ -75,6 +75,7 @@ func TestCompose(t *testing.T) {
 	for service := range ports {
 		ask(service, api.StatusOK, 3)
 	}
+	compose("exec", "-T", "knn", "/caucus", "privacy", "--data", "iris") // needs a folder for temporary files
 	compose("kill", "svm")
 	ask("knn", api.StatusPartial, 2)
 	compose("start", "svm")

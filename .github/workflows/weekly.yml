@@ -22,6 +22,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
+          fetch-depth: 0 # the Python tests build earlier releases
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:

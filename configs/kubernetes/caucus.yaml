@@ -1,4 +1,5 @@
-# Three Caucus nodes that find each other through a headless Service. Push the image to your registry, name it below, and run:
+# Three Caucus nodes that find each other through a headless Service. Name your image below: that of a release, or one from
+# "docker build --tag REGISTRY/caucus . && docker push REGISTRY/caucus". Then run:
 #
 #   kubectl create secret generic caucus \
 #     --from-literal=token="$(openssl rand -base64 32 | tr +/ -_ | tr -d =)" \
@@ -93,7 +94,9 @@ spec:
           volumeMounts:
             - {name: state, mountPath: /state}
             - {name: secrets, mountPath: /secrets, readOnly: true}
+            - {name: tmp, mountPath: /tmp}
       volumes:
+        - {name: tmp, emptyDir: {}}
         - name: secrets
           secret: {secretName: caucus}
   volumeClaimTemplates: # has the node's key, so a pod is the same member after a restart
