@@ -166,8 +166,8 @@ func (r *Remover) serveRights(_ context.Context, _ identity.ID, seal []byte) ([]
 }
 
 // Retire makes all members forget one that is offline. The token stays, so that member can come back. It returns the
-// names of the members that did not confirm. Under an administrator, the others obey only her, but a member can still
-// do it for itself.
+// names of the members that did not confirm, except those that have shut down. Under an administrator, the others obey
+// only her, but a member can still do it for itself.
 func (r *Remover) Retire(ctx context.Context, nameOrID string) (retired Member, unconfirmed []string, err error) {
 	retired, err = r.find(nameOrID)
 	if err != nil {
@@ -188,7 +188,8 @@ func (r *Remover) Retire(ctx context.Context, nameOrID string) (retired Member, 
 	if r.keeper.takeDepartures(record) {
 		tellAll(r.sessions, topicDeparture, encode(record))
 	}
-	return retired, sortedNames(r.askMembers(ctx, topicRetire, []byte(retired.ID))), nil
+	silent := r.askMembers(ctx, topicRetire, []byte(retired.ID))
+	return retired, sortedNames(slices.DeleteFunc(silent, func(m Member) bool { return m.Left })), nil
 }
 
 func (r *Remover) onRetire(_ context.Context, from identity.ID, id []byte) ([]byte, error) {

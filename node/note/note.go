@@ -27,6 +27,8 @@ type Note struct {
 	Audience Audience
 	Fix      *advice.Advice // what to change; only the owner is told, since it may repeat the node's settings
 
+	IsLogged bool // see Logged
+
 	Style  Style
 	Advice []advice.Advice // the advice within Text, for a front end that words it differently
 }
@@ -66,6 +68,13 @@ func (n Note) AsHint() Note {
 // Public returns n for guests, too.
 func (n Note) Public() Note {
 	n.Audience = Anyone
+	return n
+}
+
+// Logged returns n for the log of a service, too. It is for each note that changes what a node does or shares, and that
+// cannot quote a cell or a secret.
+func (n Note) Logged() Note {
+	n.IsLogged = true
 	return n
 }
 

@@ -10,6 +10,15 @@ import (
 // A Sink receives notes as they arise. Terminal.Show is the one that prints them, each with its label.
 type Sink func(...Note)
 
+// Logged returns a sink that marks each note with [Note.Logged].
+func (s Sink) Logged() Sink {
+	return func(notes ...Note) {
+		for _, n := range notes {
+			s(n.Logged())
+		}
+	}
+}
+
 // Style decides how a terminal prints a note.
 type Style uint8
 

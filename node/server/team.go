@@ -164,7 +164,7 @@ func (s *Server) leave(c *gin.Context) (any, error) {
 	}
 	s.Team.Refresh()
 	alone := s.Members(c.Request.Context())
-	alone.LeaveNote = strings.TrimSpace(strings.Join(notes, " "))
+	alone.LeaveNote = strings.TrimSpace(strings.Join(append(notes, s.Setup.RejoinNote), " "))
 	return alone, nil
 }
 

@@ -132,6 +132,10 @@ func TestTheSystemdUnit(t *testing.T) {
 	if out, err := exec.Command("systemd-analyze", "verify", unit).CombinedOutput(); err != nil || len(out) > 0 { // it only warns of an unknown key
 		t.Errorf("systemd-analyze verify (Debian's package systemd): %v\n%s", err, out)
 	}
+	// The threshold is ten times the exposure.
+	if out, err := exec.Command("systemd-analyze", "security", "--offline=true", "--threshold=17", unit).CombinedOutput(); err != nil {
+		t.Errorf("the exposure is above 1.7: %v\n%s", err, out)
+	}
 }
 
 // Behind nginx, every request seems to come from this machine.

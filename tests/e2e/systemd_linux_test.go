@@ -3,6 +3,10 @@
 package e2e
 
 import (
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -66,6 +70,70 @@ func TestTheSystemdUnitGivesUpOnAWrongSetting(t *testing.T) {
 				t.Errorf("the unit restarts exit code %d forever", c.code)
 			}
 		})
+	}
+}
+
+func TestANodeTellsSystemdWhenItRuns(t *testing.T) {
+	t.Parallel()
+	m := newMachine(t)
+	socket := filepath.Join(m.home, "notify")
+	systemd := must.Value(net.ListenPacket("unixgram", socket))
+	defer systemd.Close()
+	m.env = append(m.env, "NOTIFY_SOCKET="+socket)
+	m.start(program, "--log-format", "text")
+	must.NoError(t, systemd.SetDeadline(time.Now().Add(time.Minute)))
+	message := make([]byte, 100)
+	if n, _, err := systemd.ReadFrom(message); err != nil || string(message[:n]) != "READY=1" {
+		t.Fatalf("got %q, %v", message[:n], err)
+	}
+	if out, err := m.command(program, "invite").CombinedOutput(); err != nil {
+		t.Errorf("%v: %s", err, out)
+	}
+}
+
+func TestOnlyTheJournalGetsPriorities(t *testing.T) {
+	t.Parallel()
+	m := newMachine(t)
+	journal := must.Value(os.Create(filepath.Join(m.home, "journal")))
+	defer journal.Close()
+	id := must.Value(journal.Stat()).Sys().(*syscall.Stat_t)
+	m.env = append(m.env, fmt.Sprintf("JOURNAL_STREAM=%d:%d", id.Dev, id.Ino))
+	args := []string{"serve", "--data", "missing.csv", "--log-format", "text"}
+	cmd := m.command(program, args...)
+	cmd.Stderr = journal
+	_ = cmd.Run() // the record says that it has failed
+	if got := read(t, journal.Name()); !strings.HasPrefix(got, "<3>time=") {
+		t.Errorf("the journal has %q", got)
+	}
+	if got, _ := m.command(program, args...).CombinedOutput(); !strings.HasPrefix(string(got), "time=") {
+		t.Errorf("a pipe gets %q", got)
+	}
+}
+
+func TestRootLeavesNoFilesInTheStateOfAService(t *testing.T) {
+	t.Parallel()
+	m := newMachine(t)
+	m.serve()
+	sh(t, "chown -R 65532 HOME", "HOME", m.home)
+	table := loans(t, 100)
+	for _, args := range [][]string{
+		{"members"},
+		{"invite"},
+		{"privacy", table},
+		{"train", table, "--model", "linear", "--save", filepath.Join(t.TempDir(), "model.caucus")},
+	} {
+		if out, err := m.command(program, args...).CombinedOutput(); err != nil {
+			t.Errorf("%s: %v: %s", args[0], err, out)
+		}
+	}
+	for _, args := range [][]string{{"serve"}, {"serve", "--name", "second"}, {"up"}} {
+		if out, _ := m.command(program, args...).CombinedOutput(); !strings.Contains(string(out), "belongs to user 65532") {
+			t.Errorf("%s: %s", args, out)
+		}
+	}
+	// The running node is root, too, but writes only below its own folder.
+	if out, err := exec.Command("find", m.home, "-maxdepth", "2", "-user", "root").CombinedOutput(); err != nil || len(out) > 0 {
+		t.Errorf("root has left: %s%v", out, err)
 	}
 }
 

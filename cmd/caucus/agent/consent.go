@@ -96,7 +96,7 @@ func (h *runner) reviewConsents(ctx context.Context) error {
 		return err
 	}
 	const text = "this team gets nothing that was meant for another, but%s failed: %v"
-	h.Terminal.Show(note.Notice(text, off.Flags(), err))
+	h.Terminal.Show(note.Notice(text, off.Flags(), err).Logged())
 	return nil
 }
 
@@ -122,7 +122,7 @@ func (h *runner) bindConsents() {
 		return
 	}
 	if err := h.plan.Record.Write(h.folder); err != nil {
-		h.Terminal.Show(note.Notice("saving the settings failed: %v", err))
+		h.Terminal.Show(note.Notice("saving the settings failed: %v", err).Logged())
 	}
 }
 

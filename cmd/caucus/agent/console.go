@@ -116,7 +116,7 @@ func (h *console) publishPlan() {
 		h.events.Publish(api.Event{Kind: api.EventNotLent, Detail: h.plan.config.NotLent.Error()})
 	}
 	if table := h.plan.config.Table; table != nil && len(table.Notes) > 0 && h.service.LogFormat != "" {
-		const text = "the table has notes; start without --log-format to read them" // they can quote its cells
+		const text = `the table has notes; "caucus train" prints them` // they can quote its cells
 		h.events.Publish(api.Event{Kind: api.EventNote, Detail: text, Count: len(table.Notes)})
 	}
 }

@@ -18,7 +18,7 @@ import (
 
 // showConsents tells the user whether teammates get rows or a copy of the model.
 func showConsents(show note.Sink, config node.Config) {
-	showContest(show, config.HiddenTest, config.Here)
+	showContest(show.Logged(), config.HiddenTest, config.Here)
 	couldLend := ml.IsBuiltIn(config.Model) && ml.PropertiesOf(config.Model).Lendable
 	switch {
 	case config.NotLent != nil:
@@ -29,14 +29,14 @@ func showConsents(show note.Sink, config node.Config) {
 			what = "predictions"
 		}
 		const text = "your teammates get a copy of your %s. They may keep it, whatever you do later. %s"
-		show(note.Notice(text, what, advice.StopLending))
+		show(note.Notice(text, what, advice.StopLending).Logged())
 		show(note.Status("%s", config.LentFileDisclosure()))
 		firstTime(config.Folder, "lending-told") // whoever stops lending needs no hint to begin
 	case couldLend && cluster.HasMembers(config.Folder) && firstTime(config.Folder, "lending-told"):
 		show(note.Hint("while your node is offline, it votes only if you lend its model").WithFix(advice.Lend))
 	}
 	if config.SendsRows {
-		show(note.Notice("%s %s", config.SampleDisclosure(), advice.StopSending))
+		show(note.Notice("%s %s", config.SampleDisclosure(), advice.StopSending).Logged())
 	}
 }
 

@@ -36,7 +36,7 @@ func (b builder) openWithFallback(ctx context.Context, s spec, joins bool) (ml.M
 	}
 	model, table, err = b.openWithFallback(ctx, s, joins) // both may be unsuitable
 	if err == nil {
-		b.Show(note.Notice("%s", why))
+		b.Show(note.Notice("%s", why).Logged())
 	}
 	return model, table, err
 }

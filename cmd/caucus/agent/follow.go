@@ -118,7 +118,7 @@ func (b builder) followTeam(ctx context.Context, config node.Config, model *spec
 			}
 			c.Taken = t
 		} else {
-			b.Show(note.Notice("downloading the table failed: %v. Your node retries once it runs", err))
+			b.Show(note.Notice("downloading the table failed: %v. Your node retries once it runs", err).Logged())
 		}
 	}
 	if c.Taken == nil {
@@ -127,7 +127,7 @@ func (b builder) followTeam(ctx context.Context, config node.Config, model *spec
 	if model.Source(settings.Model) == settings.Implied && len(model.Params) == 0 {
 		model.Model = train.Auto
 	}
-	b.Show(note.Status("Training on the table that %s has handed out.", c.Taken.KeeperName))
+	b.Show(note.Status("Training on the table that %s has handed out.", c.Taken.KeeperName).Logged())
 	model.taken = c.Taken
 	return c, learnFrom(c.Taken, dir, model)
 }

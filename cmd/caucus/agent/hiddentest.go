@@ -37,7 +37,7 @@ func (b builder) readHistory(folder *state.Folder, model spec) (past history, er
 	past.state, err = split.Load(folder, settings.Written(folder))
 	if !model.HandOut && model.Test == "" {
 		if err != nil {
-			b.Show(note.Notice("%v", err))
+			b.Show(note.Notice("%v", err).Logged())
 		}
 		return past, nil
 	}
@@ -75,7 +75,7 @@ func (b builder) openModelAndTest(ctx context.Context, d draft, model spec, past
 		if keepsSplit && hasPersons && model.Person != past.settings.Person {
 			const text = "an existing hidden test keeps its rows, so it may split a person. " +
 				"A new competition would not (--new-contest)"
-			b.Show(note.Notice(text))
+			b.Show(note.Notice(text).Logged())
 		}
 		absent = whole.NotDropped
 		model.Spec = loader.Spec{Settings: model.Without(settings.Label, settings.As, settings.Sheet, settings.Drop), IsQuiet: true}
@@ -97,7 +97,7 @@ func (b builder) openModelAndTest(ctx context.Context, d draft, model spec, past
 		if hasUnits && (d.Table.Units == nil || lostPersons) {
 			const text = "without the dropped columns, cross-validation cannot keep related rows together, " +
 				"so its scores are too optimistic. Trust only the leaderboard"
-			b.Show(note.Notice(text))
+			b.Show(note.Notice(text).Logged())
 		}
 	}
 	if err := b.openMailed(ctx, &d, model); err != nil {
@@ -224,7 +224,7 @@ func (b builder) changeContest(old split.State, testSettings split.Settings, mod
 		}
 		if n := outcome.Impact.StillHidden; n > 0 && outcome.Impact.Confirmation() == nil {
 			const text = "the %s of your earlier hidden test are still withheld. To hand them out, add --yes %s"
-			b.Show(note.Notice(text, ml.CountRows(n), question.Code))
+			b.Show(note.Notice(text, ml.CountRows(n), question.Code).Logged())
 		}
 	}
 	if question := outcome.Impact.Confirmation(); question != nil {

@@ -95,6 +95,6 @@ func (h *runner) settleJoin() {
 	}
 	h.plan.Record.Joining = nil
 	if err := h.plan.Record.Write(h.folder); err != nil {
-		h.Terminal.Show(note.Notice("saving the settings failed: %v", err))
+		h.Terminal.Show(note.Notice("saving the settings failed: %v", err).Logged())
 	}
 }

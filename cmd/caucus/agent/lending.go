@@ -37,7 +37,7 @@ func (b builder) openMailed(ctx context.Context, d *draft, wanted spec) error {
 		}
 	}
 	if mayLeaveCopy(ctx, b.Machine, d.Folder, d.Join) {
-		d.warnings = append(d.warnings, note.Warning("this join link may lead to another team. %s", copyStays))
+		d.warnings = append(d.warnings, note.Warning("this join link may lead to another team. %s", copyStays).Logged())
 	}
 	b.Show(d.warnings...)
 	return nil

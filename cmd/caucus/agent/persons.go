@@ -28,7 +28,7 @@ func (b builder) checkStatedPersons(d *draft, wanted spec) error {
 		d.lacksPersons = true
 		const text = "no centroids leave, and no categories, since your rows lack the stated persons: %s. " +
 			"Scores may be optimistic, as a person's rows can be in several folds. %v"
-		b.warn(d, note.Warning(text, wanted.Person, advice.ChoosePerson))
+		b.warn(d, note.Warning(text, wanted.Person, advice.ChoosePerson).Logged())
 	}
 	return nil
 }
@@ -93,7 +93,7 @@ func (b builder) protectPersons(d *draft, wanted spec) {
 	isNoted := d.parent.rows == nil && t != nil && t.Persons != nil // by the table
 	if !isStated && !isNoted && d.Persons.Features != nil {
 		const text = "%s seems to identify persons, so it is blank in the requests of guests, and of teammates who cannot prove to know their targets. %v"
-		b.warn(d, note.Warning(text, phrase.Names(d.Persons.Features), advice.DenyPersons))
+		b.warn(d, note.Warning(text, phrase.Names(d.Persons.Features), advice.DenyPersons).Logged())
 	}
 }
 

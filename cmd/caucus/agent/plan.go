@@ -82,7 +82,7 @@ func (h *runner) newPlan(d resume.Decision) (*plan, builder) {
 			p.notes = append(p.notes, n)
 		}
 	}
-	b.Show(note.Warnings(d.Notes...)...)
+	b.Show.Logged()(note.Warnings(d.Notes...)...)
 	return p, b
 }
 
@@ -114,7 +114,7 @@ func (h *runner) makePlan(ctx context.Context, d resume.Decision, digests loader
 func (h *runner) finishPlan(ctx context.Context, p *plan, b builder, own draft, wanted spec) error {
 	task := settings.TaskOf(own.Model.Card())
 	d, lapsed := withoutOtherTasks(p.Decision, task)
-	b.Show(note.Warnings(lapsed...)...)
+	b.Show.Logged()(note.Warnings(lapsed...)...)
 	p.Decision = d
 	p.Record = d.Record.WithScopes(d.Record.Scopes().ForTask(task))
 	wanted.Lend = d.Settings.Lend

@@ -26,7 +26,7 @@ func (b builder) restrict(d *draft, wanted spec) error {
 	isOwnFile := wanted.HasTable() && !wanted.IsForeign // Iris and a handed-out table are no secret
 	if d.Table != nil && d.Table.NotDropped != nil && (isOwnFile || wanted.HandOut) {
 		const text = "your table has no column %s to drop. If it has another name here, drop that too"
-		b.warn(d, note.Warning(text, phrase.Names(d.Table.NotDropped)))
+		b.warn(d, note.Warning(text, phrase.Names(d.Table.NotDropped)).Logged())
 	}
 	if err := b.checkDropWithoutTable(d, wanted); err != nil {
 		return err

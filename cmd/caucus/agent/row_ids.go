@@ -42,7 +42,7 @@ func (b builder) addRowIDs(d *draft, wanted spec) error {
 		return nil
 	}
 	if export.CheckGuessing(d.Switches, wanted.AllowGuessing) != nil {
-		b.warn(d, note.Warning(idNeedsConsent))
+		b.warn(d, note.Warning(idNeedsConsent).Logged())
 		return nil
 	}
 	if d.Table != nil && d.parent.ids != nil {

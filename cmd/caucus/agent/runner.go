@@ -81,6 +81,11 @@ func (h *runner) run(ctx context.Context, d resume.Decision) error {
 	if err := h.owner.announce(ctx); err != nil {
 		return err
 	}
+	if h.OwnsProcess && !h.isChild {
+		if err := notifyReady(); err != nil {
+			h.Terminal.Show(note.Notice("telling systemd that the node runs failed: %v", err).Logged())
+		}
+	}
 	return h.watch(ctx)
 }
 
@@ -149,6 +154,10 @@ func (h *runner) start(ctx context.Context, p *plan) (err error) {
 	config.Setup = h.setup(ctx, config.Setup.Fixed)
 	if os.Getpid() == 1 || config.Token != nil {
 		config.Setup = server.Setup{Fixed: "This node runs in a container or uses a token file. Change its settings where it is started, such as in compose.yaml."}
+	}
+	config.Setup.RejoinNote = h.rejoinNote(config)
+	if h.service.LogFormat != "" {
+		config.RestartCommand = serviceAdvice
 	}
 	if h.parent.heldOut != nil {
 		config.HeldOut = h.parent.heldOut()

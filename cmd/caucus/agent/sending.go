@@ -57,7 +57,7 @@ func (b builder) applySendRows(ctx context.Context, d *draft, wanted spec) error
 	}
 	if d.Here {
 		d.NotSent = errors.New("no rows are sent, since your node predicts locally (--here)")
-		b.warn(d, note.Warning("%v", d.NotSent))
+		b.warn(d, note.Warning("%v", d.NotSent).Logged())
 		return nil
 	}
 	err := d.checkSendRows(ctx, wanted)
@@ -78,15 +78,15 @@ func (b builder) applySendRows(ctx context.Context, d *draft, wanted spec) error
 	case err == nil, isCut:
 		d.SendsRows = true
 		if isCut {
-			b.warn(d, note.Warning("only %s are sent: %v. %s", ml.CountRows(cut.Rows), err, toRenew))
+			b.warn(d, note.Warning("only %s are sent: %v. %s", ml.CountRows(cut.Rows), err, toRenew).Logged())
 		}
 		if copies != nil {
 			const text = "the rows that you send lack the columns that give away the target: %s"
-			b.warn(d, note.Warning(text, phrase.Names(copies)))
+			b.warn(d, note.Warning(text, phrase.Names(copies)).Logged())
 		}
 		if added != nil {
 			const text = "the rows that you send lack the columns that your consent did not name: %s. To include them, turn the setting on again (--send-rows)"
-			b.warn(d, note.Warning(text, phrase.Names(added)))
+			b.warn(d, note.Warning(text, phrase.Names(added)).Logged())
 		}
 	case isSpent:
 		d.NotSent = fmt.Errorf("no rows are sent: %w. %s", err, toRenew)
@@ -96,7 +96,7 @@ func (b builder) applySendRows(ctx context.Context, d *draft, wanted spec) error
 		d.NotSent = fmt.Errorf("no rows are sent: %w", err)
 	}
 	if d.NotSent != nil {
-		b.warn(d, note.Warning("%v", d.NotSent))
+		b.warn(d, note.Warning("%v", d.NotSent).Logged())
 	}
 	return nil
 }

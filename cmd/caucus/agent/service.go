@@ -3,6 +3,8 @@ package agent
 import (
 	"context"
 	"errors"
+	"fmt"
+	"io"
 	"log/slog"
 	"regexp"
 	"strings"
@@ -10,13 +12,16 @@ import (
 
 	"caucus/cmd/caucus/settings"
 	"caucus/cmd/caucus/terminal"
+	"caucus/node"
+	"caucus/node/api"
 	"caucus/node/event"
+	"caucus/node/note"
 )
 
 // asService returns a copy of h that logs and stops as the settings say.
 //
 // With a log format, the console is muted, and not converted: its messages have the join link and the password, and can quote
-// cells of the table.
+// cells of the table. Only the notes that are marked with note.Note.Logged become records.
 func (h Host) asService(s settings.Settings) (*Host, error) {
 	if err := s.CheckLog(); err != nil {
 		return nil, terminal.WithCode(terminal.ExitUsage, err)
@@ -30,12 +35,13 @@ func (h Host) asService(s settings.Settings) (*Host, error) {
 	out := h.Terminal.Log()
 	if s.LogFormat != "" {
 		h.Terminal, out = h.Terminal.Muted()
+		h.Terminal.OnLogged = h.logNote
 	}
-	options := &slog.HandlerOptions{Level: s.Level(), ReplaceAttr: redactSecrets}
-	if s.LogFormat == settings.LogJSON {
-		h.Log = slog.New(slog.NewJSONHandler(out, options))
+	if h.OwnsProcess && isStderrJournal() {
+		journal := &journalWriter{to: out}
+		h.Log = slog.New(journalHandler{logHandler(s, journal), journal})
 	} else {
-		h.Log = slog.New(slog.NewTextHandler(out, options))
+		h.Log = slog.New(logHandler(s, out))
 	}
 	h.serviceLog = h.Log
 	h.events = event.NewStream(h.Log)
@@ -45,23 +51,68 @@ func (h Host) asService(s settings.Settings) (*Host, error) {
 	return &h, nil
 }
 
+func logHandler(s settings.Settings, out io.Writer) slog.Handler {
+	options := &slog.HandlerOptions{Level: s.Level(), ReplaceAttr: redactError}
+	if s.LogFormat == settings.LogJSON {
+		return slog.NewJSONHandler(out, options)
+	}
+	return slog.NewTextHandler(out, options)
+}
+
 // secretOrLongWord matches the secret part of a link, and any word about as long as a token. An error may quote either from a
 // mistyped flag.
 var secretOrLongWord = regexp.MustCompile(`(?i)\b(join|password)=[\w-]+|[\w-]{40,}`)
 
-func redactSecrets(_ []string, a slog.Attr) slog.Attr {
+func redactError(_ []string, a slog.Attr) slog.Attr {
 	if a.Key != "error" {
 		return a
 	}
-	return slog.String(a.Key, secretOrLongWord.ReplaceAllStringFunc(a.Value.String(), func(word string) string {
+	return slog.String(a.Key, redactSecrets(a.Value.String()))
+}
+
+func redactSecrets(text string) string {
+	return secretOrLongWord.ReplaceAllStringFunc(text, func(word string) string {
 		if word == strings.ToLower(word) && !strings.Contains(word, "=") { // a file or host name: a token has capitals
 			return word
 		}
 		return "[secret]"
-	}))
+	})
 }
 
-// logProcess logs the start or end of the process, when no node can have a watcher. It does nothing without
+// logNote logs a note of the muted console.
+func (h *Host) logNote(n note.Note) {
+	level := slog.LevelWarn
+	if n.Style == note.Unlabelled {
+		level = slog.LevelInfo
+	}
+	h.logProcess(level, redactSecrets(n.String()), "event", api.EventNote)
+}
+
+// serviceAdvice stands in for the command that restarts a node, since that would start a second one beside the service.
+func serviceAdvice(setting, value string) string {
+	return fmt.Sprintf("--%s=%s, in the command line or config file of its service", setting, value)
+}
+
+// rejoinNote says which setting would undo "caucus leave" at the next start, or returns "". A link that was typed at a
+// prompt does not.
+func (h *runner) rejoinNote(config node.Config) string {
+	var source string
+	switch c := h.command; {
+	case config.Token != nil:
+		source = "--token-file"
+	case c.Environment.IsOn(settings.Join):
+		source = settings.EnvName(string(settings.Join))
+	case c.File.IsOn(settings.Join):
+		source = `"join" from its config file`
+	case c.Typed.IsOn(settings.Join) && h.service.LogFormat != "":
+		source = "--join from the command line of its service"
+	default:
+		return ""
+	}
+	return "This node joins again at its next start, unless you remove " + source + "."
+}
+
+// logProcess logs what no watcher of a node needs, such as the start or end of the process. It does nothing without
 // --log-format and --log-level.
 func (h *Host) logProcess(level slog.Level, message string, args ...any) {
 	if h.serviceLog != nil {

@@ -88,6 +88,9 @@ const (
 )
 
 func (t *Terminal) print(n note.Note) {
+	if n.IsLogged && t.OnLogged != nil {
+		t.OnLogged(n)
+	}
 	text := n.Style.Clean(n.String())
 	switch {
 	case n.Style == note.Unlabelled:

@@ -22,6 +22,9 @@ type Terminal struct {
 	Out, Err    io.Writer // Out gets data, Err gets messages
 	Interactive bool      // a user is at the keyboard; false in scripts
 
+	// OnLogged, if set, also gets each printed note that is meant for a log; see note.Note.Logged.
+	OnLogged func(note.Note)
+
 	log *noteLog
 }
 

@@ -43,6 +43,23 @@ func TestARetiredReplicaIsNotMissed(t *testing.T) {
 	})
 }
 
+func TestRetiringExpectsNoConfirmationFromAStoppedMember(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		team := newTeam(t, "ana", "bo", "cy")
+		team[1].Stop()
+		team[2].Stop()
+		time.Sleep(time.Minute)
+		if reply, err := team[0].API().Retire(t.Context(), "cy"); err != nil || reply.Unconfirmed != nil {
+			t.Fatal(reply.Unconfirmed, err)
+		}
+		mustServe(t, team[1])
+		time.Sleep(time.Minute)
+		if got := namesAt(t, team[1]); got != "ana bo" {
+			t.Errorf("after its return, bo knows %s", got)
+		}
+	})
+}
+
 func TestALenderIsNotRetired(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		team := newTeam(t, "ana", "bo")

@@ -220,6 +220,60 @@ func TestTheLogHasEventsButNoSecretsOrValues(t *testing.T) {
 	})
 }
 
+func TestTheLogHasTheNotesThatChangeBehaviour(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana := laptop.New(t, "ana")
+		expectLog := func(want string, flags ...string) {
+			t.Helper()
+			startLogging(t, ana, append(flags, "--name", "ana")...)
+			time.Sleep(time.Minute)
+			ana.Stop()
+			if events := logOf(t, ana); !strings.Contains(events, want) {
+				t.Errorf("the log lacks %q:\n%s", want, events)
+			}
+		}
+		expectLog("your teammates get a copy of your model", "--model", "linear", "--lend")
+		expectLog("no rows are sent", "--send-rows", "--here", "--lend=false")
+		expectLog("--here")
+		for _, file := range []string{"serve.yaml", "found.json"} {
+			must.WriteFile(t, filepath.Join(ana.Browser.Machine.Home, "nodes", "ana", file), "{")
+		}
+		expectLog("starts with the strictest")
+	})
+}
+
+func TestDoctorAdvisesNoSecondNodeBesideAService(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana := laptop.New(t, "ana")
+		startLogging(t, ana)
+		advice := fmt.Sprint(must.Value(ana.API().Doctor(t.Context())))
+		if !strings.Contains(advice, "--tunnel=srv.us") || strings.Contains(advice, "serve --node") {
+			t.Error(advice)
+		}
+	})
+}
+
+func TestLeaveNamesTheSettingThatJoinsAgain(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		link := membersOf(t, join(t, "bo", nil)).JoinLink
+		config := must.WriteFile(t, filepath.Join(t.TempDir(), "node.yaml"), fmt.Sprintf("join: %q\n", link))
+		for want, flags := range map[string][]string{
+			"":             {"--join", link},
+			"config file":  {"--config", config},
+			"command line": {"--join", link, "--log-format", "text"},
+			"--token-file": {"--token-file", filepath.Join(t.TempDir(), "token")},
+		} {
+			l := laptop.New(t, fmt.Sprint("n", len(want), len(flags)))
+			must.NoError(t, l.ServeUnattended(flags...))
+			time.Sleep(time.Minute)
+			got := must.Value(l.API().Leave(t.Context())).LeaveNote
+			if !strings.Contains(got, want) || (got == "") != (want == "") {
+				t.Errorf("%q: got the note %q", flags, got)
+			}
+		}
+	})
+}
+
 func TestAFailedStartIsALogRecordToo(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		_, token, _ := strings.Cut(membersOf(t, join(t, "bo", nil)).JoinLink, "#join=")

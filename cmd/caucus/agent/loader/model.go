@@ -33,7 +33,7 @@ import (
 // model server may lack column and label names: it gets them from the team.
 func (l Loader) OpenModel(ctx context.Context, m Spec, joins bool) (model ml.Model, t *dataset.Dataset, err error) {
 	if m.Upstream == "" && m.StatesContract() {
-		l.Show(note.Notice("the --reply settings have no effect without --upstream"))
+		l.Show(note.Notice("the --reply settings have no effect without --upstream").Logged())
 	}
 	if !m.IsPretrained() || m.Data != "" {
 		if t, err = l.OpenTable(m); err != nil {

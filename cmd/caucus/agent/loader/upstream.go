@@ -114,7 +114,7 @@ func (l Loader) ServerOptions(m Spec, t *dataset.Dataset) upstream.Options {
 	o.Reply = m.Contract()
 	o.Table = t
 	if t != nil && !renameLabels(t, m.LabelNames) {
-		l.Show(note.Notice("%s has other classes than --label-names, so only its feature names are used", m.Data))
+		l.Show(note.Notice("%s has other classes than --label-names, so only its feature names are used", m.Data).Logged())
 		o.Table = nil
 	}
 	return o

@@ -10,6 +10,7 @@ import (
 	"caucus/cluster/state"
 	"caucus/cmd/caucus/migrate"
 	"caucus/cmd/caucus/settings"
+	"caucus/node/note"
 )
 
 // A Decision has the settings with which a node is about to start.
@@ -92,13 +93,14 @@ func (s *Selection) Decide(c settings.Change, request settings.Request) Decision
 	s.say("To lift these restrictions, restart with", d.Kept.Merge(d.Inherited).Restrictions().Reset())
 	s.say("As the invitation asks:", d.Invited.Without(c.Typed.Keys()...))
 	if len(d.Record.Joining) > 0 && !request.Given.Has(settings.Join) {
-		s.terminal.Say("Your last join is still pending. To cancel it, and the settings that came with it, restart with --join=")
+		const text = "Your last join is still pending. To cancel it, and the settings that came with it, restart with --join="
+		s.terminal.Show(note.Status(text).Logged())
 	}
 	return d
 }
 
 func (s *Selection) say(what string, some settings.Settings) {
 	if !some.IsEmpty() {
-		s.terminal.Say("%s%s", what, some.Flags())
+		s.terminal.Show(note.Status("%s%s", what, some.Flags()).Logged())
 	}
 }

@@ -36,7 +36,7 @@ func (s *Selection) WarnOfUndropped(show note.Sink, d Decision, card ml.Card) {
 		return
 	}
 	again := Restart(s.Name, settings.Drop.Flag(names))
-	show(note.Notice(warning+". To drop it, press Ctrl-C and run:\n  %s", names, again))
+	show(note.Notice(warning+". To drop it, press Ctrl-C and run:\n  %s", names, again).Logged())
 }
 
 // Undropped returns the columns of a node's table or model that the settings before dropped, and those now do not.

@@ -144,7 +144,7 @@ func (s *Selection) RestartCommand(name string) func(setting, value string) stri
 // Save saves the node's settings, and prints what has changed since its last start. Call it after RestartCommand.
 func (s *Selection) Save(next settings.Record, joins bool) {
 	if err := next.Write(s.Folder); err != nil {
-		s.terminal.Show(note.Notice("saving the settings failed, so repeat them at the next start: %v", err))
+		s.terminal.Show(note.Notice("saving the settings failed, so repeat them at the next start: %v", err).Logged())
 		return
 	}
 	now := settings.ReadLast(s.Folder)
@@ -160,8 +160,9 @@ func (s *Selection) Save(next settings.Record, joins bool) {
 	case len(s.others) == 0:
 	case s.isNew && len(s.Last.Teammates) > 0: // a notebook has run it before
 	case s.isNew && now.Effective.Name != "" && !joins && inTeam >= 0:
-		s.terminal.Say("A new name creates a new node, which is not in your team. To go back, press Ctrl-C and run:\n  %s\n"+
-			"To join under the new name, paste the invitation again, with%s", Restart(s.others[inTeam].NameAmong(all), ""), settings.Name.Flag(now.Effective.Name))
+		const text = "A new name creates a new node, which is not in your team. To go back, press Ctrl-C and run:\n  %s\n" +
+			"To join under the new name, paste the invitation again, with%s"
+		s.terminal.Show(note.Status(text, Restart(s.others[inTeam].NameAmong(all), ""), settings.Name.Flag(now.Effective.Name)).Logged())
 	case len(stopped) == 0 && now.Effective.Name != "": // the user has named this node, and cannot have meant another
 	case s.isNew:
 		s.terminal.Say("This is a new node. To restart it: %s", Command(called))
