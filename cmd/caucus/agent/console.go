@@ -3,6 +3,7 @@ package agent
 import (
 	"cmp"
 	"context"
+	"log/slog"
 	"slices"
 	"strings"
 
@@ -117,7 +118,8 @@ func (h *console) publishPlan() {
 	}
 	if table := h.plan.config.Table; table != nil && len(table.Notes) > 0 && h.service.LogFormat != "" {
 		const text = `the table has notes; "caucus train" prints them` // they can quote its cells
-		h.events.Publish(api.Event{Kind: api.EventNote, Detail: text, Count: len(table.Notes)})
+		h.logProcess(slog.LevelWarn, text, "count", len(table.Notes),
+			"target", table.Target, "rows", table.Len(), "features", len(table.Columns), "event", api.EventNote)
 	}
 }
 

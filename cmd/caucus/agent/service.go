@@ -109,7 +109,7 @@ func (h *runner) rejoinNote(config node.Config) string {
 	default:
 		return ""
 	}
-	return "This node joins again at its next start, unless you remove " + source + "."
+	return "To keep a restart from joining again, remove " + source + "."
 }
 
 // logProcess logs what no watcher of a node needs, such as the start or end of the process. It does nothing without

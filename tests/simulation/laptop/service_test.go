@@ -239,6 +239,12 @@ func TestTheLogHasTheNotesThatChangeBehaviour(t *testing.T) {
 			must.WriteFile(t, filepath.Join(ana.Browser.Machine.Home, "nodes", "ana", file), "{")
 		}
 		expectLog("starts with the strictest")
+
+		rows := "a,y\n" + strings.Repeat("1,no\n2,yes\n", 30) + "3," + plantedValue + "\n4,\n"
+		expectLog("the table has notes", "--data", must.WriteFile(t, filepath.Join(t.TempDir(), "table.csv"), rows))
+		if log := ana.Terminal(); !strings.Contains(log, `"target":"y"`) || strings.Contains(log, plantedValue) {
+			t.Errorf("want the target, and no cell:\n%s", log)
+		}
 	})
 }
 
