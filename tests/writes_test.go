@@ -28,6 +28,7 @@ var mayWrite = map[string]string{
 	"cluster/machine/machine.go":             "state",
 	"cmd/caucus/cli/probe.go":                "state",
 	"cmd/caucus/migrate/upload_encodings.go": "state",
+	"cmd/caucus/settings/exports.go":         "state",
 	"cmd/caucus/settings/record.go":          "state",
 	"node/output/checksums.go":               "state",
 	"node/api/running.go":                    "state",

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"path/filepath"
 	"strings"
 
 	"caucus/cluster/identity"
@@ -19,7 +20,7 @@ import (
 	"caucus/node/privacy"
 )
 
-// Export returns the file of "caucus export". It opens no port, and leaves no state behind.
+// Export returns the file of "caucus export". It opens no port, and saves only its restrictions.
 func (h *Host) Export(ctx context.Context, c settings.Change, defaultName string) ([]byte, error) {
 	given := c.Given()
 	if given.Data == "" && !given.IsPretrained() {
@@ -28,25 +29,24 @@ func (h *Host) Export(ctx context.Context, c settings.Change, defaultName string
 	if err := checkSavedNodes(h.Machine); err != nil {
 		return nil, err
 	}
-	var none settings.Last
-	c.Related = none.OthersWithTable(given, savedNodes(h.Machine))
-	if root, err := h.Machine.Folder("nodes"); err == nil {
-		c.Related = append(c.Related, none.RestrictionsByName(migrate.Root(root), cmp.Or(given.Name, defaultName)))
+	name := cmp.Or(given.Name, defaultName)
+	if err := state.CheckName(name); err != nil {
+		return nil, fmt.Errorf("%w. Choose one with --name", err)
 	}
-	decided := resume.Decide(nil, &none, c)
+	decided, remember, err := h.decideExport(c, name)
+	if err != nil {
+		return nil, err
+	}
 	if !decided.Inherited.IsEmpty() {
-		h.Terminal.Say("Using the settings of your node with this table or name:%s", decided.Inherited.Flags())
+		h.Terminal.Say("Using the settings of your node or export with this table or name:%s", decided.Inherited.Flags())
 	}
 	wanted := specOf(decided)
 	wanted.Model = cmp.Or(given.Model, train.Auto)
-	wanted.Name = cmp.Or(given.Name, defaultName)
+	wanted.Name = name
 	wanted.Lend = true
 	config, err := h.configure(wanted.Settings)
 	if err != nil {
 		return nil, err
-	}
-	if err := state.CheckName(config.Name); err != nil {
-		return nil, fmt.Errorf("%w. Choose one with --name", err)
 	}
 	b := h.builder()
 	d, err := b.openModelAndTest(ctx, draft{Config: config}, wanted, history{}, false)
@@ -62,7 +62,29 @@ func (h *Host) Export(ctx context.Context, c settings.Change, defaultName string
 		h.Terminal.Show(note.Notice("%s", rare))
 	}
 	h.Terminal.Say("%s", config.LentFileDisclosure())
+	if err := remember(); err != nil {
+		return nil, err
+	}
 	return config.Export(identity.Generate())
+}
+
+// decideExport adds the restrictions of the user's nodes and earlier exports with the same table or name. remember saves
+// the export's own for the next one.
+func (h *Host) decideExport(c settings.Change, name string) (d resume.Decision, remember func() error, err error) {
+	var none settings.Last
+	home, err := h.Machine.Folder("")
+	if err != nil { // without a home folder, nothing is saved
+		return resume.Decide(nil, &none, c), func() error { return nil }, nil
+	}
+	exports := settings.Exports(filepath.Join(home, "exports"))
+	if c.Related, err = exports.Related(name, c.Given()); err != nil {
+		return d, nil, err
+	}
+	nodes := migrate.Root(filepath.Join(home, "nodes"))
+	withNodes := c
+	withNodes.Related = append(none.OthersWithTable(c.Given(), nodes.Served()), none.RestrictionsByName(nodes, name))
+	withNodes.Related = append(withNodes.Related, c.Related...)
+	return resume.Decide(nil, &none, withNodes), func() error { return exports.Save(name, c) }, nil
 }
 
 // checkSavedNodes returns an error if savedNodes would miss the settings of a node.
