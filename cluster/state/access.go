@@ -46,7 +46,7 @@ func cannotRead(path string, err error) error {
 func (f *Folder) CheckReadable() error {
 	return fs.WalkDir(os.DirFS(f.path), ".", func(file string, _ fs.DirEntry, err error) error {
 		if err == nil && file != lockFile { // Windows lets nobody read a locked file
-			err = retryOnWindows(func() error { return readThrough(f.Path(file)) })
+			err = retryOnWindows(func() error { return readStart(f.Path(file)) })
 		}
 		if errors.Is(err, fs.ErrNotExist) { // a temporary file
 			return nil
@@ -55,8 +55,8 @@ func (f *Folder) CheckReadable() error {
 	})
 }
 
-// readThrough reads a regular file to its end, and skips anything else.
-func readThrough(path string) error {
+// readStart reads the start of a regular file, since an upload can be large. It skips anything else.
+func readStart(path string) error {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return err
 	}
@@ -65,7 +65,7 @@ func readThrough(path string) error {
 		return err
 	}
 	defer file.Close()
-	_, err = io.Copy(io.Discard, file)
+	_, err = io.Copy(io.Discard, io.LimitReader(file, 1<<20))
 	return err
 }
 
