@@ -99,7 +99,6 @@ func showExample(ctx context.Context, n *node.Node, nodes int) error {
 	if programName() == terminal.GoRun {
 		showLine(`To install the "caucus" command, run in each terminal:`, install())
 	}
-	fmt.Println()
 	return nil
 }
 
