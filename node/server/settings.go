@@ -17,7 +17,7 @@ type Setup struct {
 	Now    func() api.Setup
 	Change func(Change) error // restarts the node, and returns when it runs again
 
-	RejoinNote string // for the reply of POST /leave: which setting makes the node join again at its next start
+	OnLeave func() (warning string) // is called before the node leaves its team; may be nil
 
 	// Command returns the shell command that changes a setting of the node at an address, or "". It may be nil.
 	Command func(address, setting, value string) string

@@ -155,6 +155,9 @@ func (s *Server) leave(c *gin.Context) (any, error) {
 	for _, sayGoodbye := range s.OnLeave {
 		notes = append(notes, sayGoodbye(c.Request.Context()))
 	}
+	if s.Setup.OnLeave != nil {
+		notes = append(notes, s.Setup.OnLeave())
+	}
 	if s.Team.Cluster.Keeper.IsResignationLost() {
 		notes = append(notes, "No member was connected, so they still take this node for their "+
 			"administrator, and nobody can remove. To tell them, join by a member's link, and leave again.")
@@ -164,7 +167,7 @@ func (s *Server) leave(c *gin.Context) (any, error) {
 	}
 	s.Team.Refresh()
 	alone := s.Members(c.Request.Context())
-	alone.LeaveNote = strings.TrimSpace(strings.Join(append(notes, s.Setup.RejoinNote), " "))
+	alone.LeaveNote = strings.TrimSpace(strings.Join(notes, " "))
 	return alone, nil
 }
 

@@ -86,6 +86,7 @@ func (h *Host) serve(ctx context.Context, c Command, given node.Config) error {
 		return err
 	}
 	defer selected.Folder.Close()
+	c.Change = h.withoutLeftTeam(selected.Folder, c.Change)
 	d := selected.Decide(c.Change, request)
 	// After a start by double-click, name the node after the user only. The default name includes the kind of model, which
 	// the user is about to change in the web UI.

@@ -12,7 +12,6 @@ import (
 
 	"caucus/cmd/caucus/settings"
 	"caucus/cmd/caucus/terminal"
-	"caucus/node"
 	"caucus/node/api"
 	"caucus/node/event"
 	"caucus/node/note"
@@ -91,25 +90,6 @@ func (h *Host) logNote(n note.Note) {
 // serviceAdvice stands in for the command that restarts a node, since that would start a second one beside the service.
 func serviceAdvice(setting, value string) string {
 	return fmt.Sprintf("--%s=%s, in the command line or config file of its service", setting, value)
-}
-
-// rejoinNote says which setting would undo "caucus leave" at the next start, or returns "". A link that was typed at a
-// prompt does not.
-func (h *runner) rejoinNote(config node.Config) string {
-	var source string
-	switch c := h.command; {
-	case config.Token != nil:
-		source = "--token-file"
-	case c.Environment.IsOn(settings.Join):
-		source = settings.EnvName(string(settings.Join))
-	case c.File.IsOn(settings.Join):
-		source = `"join" from its config file`
-	case c.Typed.IsOn(settings.Join) && h.service.LogFormat != "":
-		source = "--join from the command line of its service"
-	default:
-		return ""
-	}
-	return "To keep a restart from joining again, remove " + source + "."
 }
 
 // logProcess logs what no watcher of a node needs, such as the start or end of the process. It does nothing without

@@ -259,24 +259,45 @@ func TestDoctorAdvisesNoSecondNodeBesideAService(t *testing.T) {
 	})
 }
 
-func TestLeaveNamesTheSettingThatJoinsAgain(t *testing.T) {
+func TestARestartDoesNotUndoLeaving(t *testing.T) {
 	simulation.Run(t, func(t *simulation.T) {
 		link := membersOf(t, join(t, "bo", nil)).JoinLink
 		config := must.WriteFile(t, filepath.Join(t.TempDir(), "node.yaml"), fmt.Sprintf("join: %q\n", link))
-		for want, flags := range map[string][]string{
-			"":             {"--join", link},
-			"config file":  {"--config", config},
-			"command line": {"--join", link, "--log-format", "text"},
-			"--token-file": {"--token-file", filepath.Join(t.TempDir(), "token")},
+		for name, c := range map[string]struct {
+			flags   []string
+			rejoins bool
+		}{
+			"typed":   {[]string{"--join", link}, true},
+			"file":    {[]string{"--config", config}, false},
+			"service": {[]string{"--join", link, "--log-format", "text"}, false},
 		} {
-			l := laptop.New(t, fmt.Sprint("n", len(want), len(flags)))
-			must.NoError(t, l.ServeUnattended(flags...))
-			time.Sleep(time.Minute)
-			got := must.Value(l.API().Leave(t.Context())).LeaveNote
-			if !strings.Contains(got, want) || (got == "") != (want == "") {
-				t.Errorf("%q: got the note %q", flags, got)
+			l := laptop.New(t, name)
+			joins := func(flags ...string) bool {
+				must.NoError(t, l.ServeUnattended(append(flags, "--name", name)...))
+				time.Sleep(time.Minute)
+				return strings.Contains(namesAt(t, l), "bo")
+			}
+			if !joins(c.flags...) {
+				t.Fatalf("%s has not joined", name)
+			}
+			must.Value(l.API().Leave(t.Context()))
+			for range 2 {
+				if joins(c.flags...) != c.rejoins {
+					t.Errorf("%s: want rejoining to be %v:\n%s", name, c.rejoins, l.Terminal())
+				}
+			}
+			if !joins("--join", link) {
+				t.Errorf("%s: a typed link does not join", name)
 			}
 		}
+	})
+}
+
+func TestLeaveNamesATokenFile(t *testing.T) {
+	simulation.Run(t, func(t *simulation.T) {
+		ana := laptop.New(t, "ana")
+		must.NoError(t, ana.ServeUnattended("--token-file", filepath.Join(t.TempDir(), "token")))
+		expectText(t, must.Value(ana.API().Leave(t.Context())).LeaveNote, "remove --token-file")
 	})
 }
 
