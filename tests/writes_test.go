@@ -24,6 +24,7 @@ var mayWrite = map[string]string{
 	"cmd/caucus/agent/token.go":              "a new --token-file, never over another file",
 	"cluster/state/replace.go":               "the atomic write itself",
 	"internal/must/must.go":                  "files of tests; see TestProgramLinksNoTestHelper",
+	"internal/must/unreadable.go":            "files of tests",
 	"python/caucus/_pool.py":                 "a loaded model, in a new temporary folder",
 	"cluster/machine/machine.go":             "state",
 	"cmd/caucus/cli/probe.go":                "state",

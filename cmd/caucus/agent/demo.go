@@ -48,6 +48,9 @@ type Demo struct {
 // isExample reports whether the data are the built-in folder.
 func (d Demo) isExample() bool { return d.Data == settings.Example && !state.Exists(d.Data) }
 
+// isUnshared reports whether the nodes stay on this machine. The demo takes no restrictions, so it shares only examples.
+func (d Demo) isUnshared() bool { return d.HasTable() && !d.isExample() }
+
 // planSharedTable plans nodes that are all trained on one table.
 func (h *Host) planSharedTable(data loader.Spec, count int) (team []demoNode, err error) {
 	t, err := h.Loader().OpenTable(data)
@@ -161,13 +164,13 @@ func (h *Host) Up(ctx context.Context, demo Demo, ready func(last *node.Node, co
 	if err := ready(nodes[len(nodes)-1], len(team)); err != nil { // other commands ask the last one by default
 		return err
 	}
-	return h.watchDemo(ctx, nodes, stops)
+	s := &screen{Host: h, isUnshared: demo.isUnshared()}
+	return h.watchDemo(ctx, s, nodes, stops)
 }
 
 // watchDemo shows the console of the last node that runs, and stops the nodes whose indexes arrive.
-func (h *Host) watchDemo(ctx context.Context, nodes []*node.Node, stops <-chan int) error {
+func (h *Host) watchDemo(ctx context.Context, s *screen, nodes []*node.Node, stops <-chan int) error {
 	running := slices.Clone(nodes)
-	s := &screen{Host: h}
 	s.follow(running[len(running)-1], running[len(running)-1].Events().Notices())
 	s.begin()
 	for {
@@ -215,7 +218,7 @@ func (h *Host) demoConfig(ctx context.Context, demo Demo, s demoNode, root, port
 		Origins:   demo.common.Origins,
 		IsDemo:    true,
 
-		IsUnshared: demo.HasTable() && !demo.isExample(), // the demo takes no restrictions
+		IsUnshared: demo.isUnshared(),
 	}
 	if demo.Nodes != 0 && demo.Nodes != defaultDemoNodes { // or a smaller demo would miss the members of a larger one
 		config.StateRoot += fmt.Sprint("-", demo.Nodes)

@@ -63,7 +63,7 @@ func (h *Host) Export(ctx context.Context, c settings.Change, defaultName string
 	}
 	h.Terminal.Say("%s", config.LentFileDisclosure())
 	if err := remember(); err != nil {
-		return nil, err
+		h.Terminal.Show(note.Notice("saving the restrictions failed, so repeat them at the next export: %v", err))
 	}
 	return config.Export(identity.Generate())
 }

@@ -155,7 +155,8 @@ func (h *runner) start(ctx context.Context, p *plan) (err error) {
 	if os.Getpid() == 1 || config.Token != nil {
 		config.Setup = server.Setup{Fixed: "This node runs in a container or uses a token file. Change its settings where it is started, such as in compose.yaml."}
 	}
-	config.Setup.OnLeave = h.onLeave
+	file := p.Stored.File()
+	config.Setup.OnLeave = func() string { return h.onLeave(file) }
 	if h.service.LogFormat != "" {
 		config.RestartCommand = serviceAdvice
 	}

@@ -26,6 +26,7 @@ type screen struct {
 	restartCommand func(setting, value string) string // returns the command to restart with a changed setting; nil with "caucus up"
 	links          []identity.Link                    // the links of --join
 	before         *settings.Last                     // the node's last start; nil with "caucus up"
+	isUnshared     bool                               // nobody is invited, since a node that joins would pass the table's card on
 	noData         bool                               // no table was given, so the model was trained on Iris
 	hasOwnTable    bool                               // a built-in model was trained on the user's file
 
@@ -218,7 +219,7 @@ func (s *screen) showInvitation(ctx context.Context) {
 	links := s.Status().JoinLinks()
 	isNew := func(link string) bool { return !slices.Contains(s.invited, link) }
 	// Until the node has joined, its link would lead to a separate team.
-	if !slices.ContainsFunc(links, isNew) || s.Status().Join.Problem() != nil {
+	if s.isUnshared || !slices.ContainsFunc(links, isNew) || s.Status().Join.Problem() != nil {
 		return
 	}
 	link := links[0]

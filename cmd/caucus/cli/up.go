@@ -28,7 +28,7 @@ func upCommand() *cobra.Command {
 		Use:   "up [FILE]",
 		Short: "Run a demo team of three nodes on this machine",
 		Long: `Run a demo team on this machine: three nodes (knn, randforest and svm), trained
-on Iris or on your table. With your table, no other machine can reach the nodes.
+on Iris or on your table. With your table, they listen only on this machine.
 To share it, use "caucus serve".
 
 If --data is a folder, each file in it gets its own node. The built-in folder

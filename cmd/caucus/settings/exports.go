@@ -1,7 +1,10 @@
 package settings
 
 import (
+	"cmp"
+	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -9,10 +12,15 @@ import (
 	"caucus/cluster/state"
 )
 
-// Exports is the directory that remembers the restrictions of "caucus export", in one file for each name.
+// Exports is the directory that remembers the restrictions of "caucus export". Each name has a file, and so has each
+// table.
 type Exports string
 
-const exportSuffix = ".json"
+func fileOfName(name string) string { return "name-" + strings.ToLower(name) + ".json" }
+
+func fileOfTable(s Settings) string {
+	return fmt.Sprintf("table-%.8x.json", sha256.Sum256(fmt.Append(nil, s.Data, "\n", s.Sheet, "\n", s.ModelFile)))
+}
 
 // Related returns the settings of the earlier exports that have the name or the table of a new one.
 func (e Exports) Related(name string, given Settings) (related []Settings, err error) {
@@ -21,35 +29,40 @@ func (e Exports) Related(name string, given Settings) (related []Settings, err e
 		return nil, err
 	}
 	for _, file := range files {
-		savedName, isExport := strings.CutSuffix(file.Name(), exportSuffix)
-		if !isExport {
+		if filepath.Ext(file.Name()) != ".json" {
 			continue
 		}
 		saved, err := state.File[texts](file.Name()).Load(state.Dir(e))
-		if err != nil {
-			return nil, fmt.Errorf("reading the restrictions of an earlier export in %s: %w", e, err)
+		if errors.Is(err, state.ErrDamaged) {
+			const text = "%s is damaged. Delete it, and repeat the restrictions of your earlier exports"
+			return nil, fmt.Errorf(text, state.Dir(e).Path(file.Name()))
+		} else if err != nil {
+			return nil, err
 		}
 		earlier, _ := saved.parse(FromLastStart) // Save writes only valid settings
-		switch {
-		case savedName == strings.ToLower(name):
-			related = append(related, earlier.Restrictions())
-		case earlier.HasTableOf(given):
+		if file.Name() == fileOfName(name) || earlier.HasTableOf(given) {
 			related = append(related, earlier)
 		}
 	}
 	return related, nil
 }
 
-// Save remembers the restrictions that c gives the export of a name. Without any, it leaves no state behind.
+// Save remembers the restrictions that c gives the export of a name.
 func (e Exports) Save(name string, c Change) error {
 	s := Apply(Stored{}, c.Absolute()).Stored.Effective
-	path := filepath.Join(string(e), strings.ToLower(name)+exportSuffix)
+	withTable := s.Only(Data, Sheet, ModelFile).Merge(s.Restrictions())
+	return cmp.Or(e.save(fileOfName(name), s.Restrictions()), e.save(fileOfTable(s), withTable))
+}
+
+// save leaves no state behind for an export that has never had restrictions.
+func (e Exports) save(file string, s Settings) error {
+	path := state.Dir(e).Path(file)
 	if s.Restrictions().IsEmpty() && !state.Exists(path) {
 		return nil
 	}
 	if err := state.MakeDir(filepath.Dir(string(e)), string(e)); err != nil {
 		return err
 	}
-	text, _ := json.Marshal(s.Only(Data, Sheet, ModelFile).Merge(s.Restrictions()).texts()) // cannot fail for strings
+	text, _ := json.Marshal(s.texts()) // cannot fail for strings
 	return state.CannotWrite(path, state.Replace(path, text))
 }

@@ -23,6 +23,9 @@ func (s Stored) Saved() Settings {
 	return s.covered.Merge(saved)
 }
 
+// File returns the entries of the --config file, also those that no longer apply.
+func (s Stored) File() Settings { return s.file }
+
 // with returns s with new settings in effect.
 func (s Stored) with(now Settings) Stored {
 	if now.Source(Drop) == FromFile && !now.agrees(s.file, Drop) { // it has saved columns too, or one has become the target

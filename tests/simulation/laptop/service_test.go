@@ -286,8 +286,16 @@ func TestARestartDoesNotUndoLeaving(t *testing.T) {
 					t.Errorf("%s: want rejoining to be %v:\n%s", name, c.rejoins, l.Terminal())
 				}
 			}
+			if joins() != c.rejoins {
+				t.Errorf("%s: a plain restart changes the team:\n%s", name, l.Terminal())
+			}
 			if !joins("--join", link) {
 				t.Errorf("%s: a typed link does not join", name)
+			}
+			joins()
+			must.Value(l.API().Leave(t.Context()))
+			if name == "file" && joins(c.flags...) {
+				t.Errorf("leaving after a plain restart does not last:\n%s", l.Terminal())
 			}
 		}
 	})
