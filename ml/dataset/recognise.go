@@ -31,6 +31,18 @@ func mayHavePersons(c *table.Column) bool {
 	return !slices.ContainsFunc(c.Numbers, func(x float64) bool { return x-math.Trunc(x) > 0 || x < -1 })
 }
 
+var plainIDName = regexp.MustCompile(`^((patient|pat|participant|person)(id|identifier)|mrn|ssn|nhs(no|number))$`)
+
+// isNoCategory reports whether a column that mayHavePersons, and has count distinct values, cannot be a category. A few
+// values may be one, unless they are email addresses or the name rules that out.
+func isNoCategory(c *table.Column, count int) bool {
+	if count >= ml.ManyPersons {
+		return true
+	}
+	isAddress := func(id string) bool { return strings.Contains(id, "@") }
+	return count > 1 && (plainIDName.MatchString(ml.ColumnKey(c.Name)) || slices.ContainsFunc(c.Words, isAddress))
+}
+
 // A candidate is a column that may say whose row each is.
 type candidate struct {
 	column    *table.Column
@@ -96,7 +108,7 @@ func newCandidate(c *table.Column, t *Dataset) candidate {
 	if count < MinPersons || !idsRepeat(found.ids) {
 		return found
 	}
-	if count >= ml.ManyPersons && !found.hasVisits {
+	if isNoCategory(c, count) && !found.hasVisits {
 		found.evidence = 1
 	}
 	isParty := count < ml.ManyPersons && ml.ColumnKey(c.Name) == "pid"
@@ -160,7 +172,7 @@ func (f *file) identifiesPersons(t *Dataset, c *table.Column) bool {
 		return false
 	}
 	count := len(rowsByID(idsIn(c)))
-	return count >= ml.ManyPersons && 2*count >= len(t.knownPersons)
+	return isNoCategory(c, count) && 2*count >= len(t.knownPersons)
 }
 
 // hashPersons sets t.PersonHashes. It does so with NoPersons too, since a teammate may see persons in the same column.

@@ -70,6 +70,10 @@ func TestWhichColumnsWithAPersonsNameAreFeatures(t *testing.T) {
 		"a height":                  {"child", "", eightVisits("%d.5"), "child", false},
 		"yes or no":                 {"phone", "", func(i int) string { return fmt.Sprint(i % 2) }, "phone", false},
 		"the text of an email":      {"email", "", eightVisits("you have won prize %d so call now"), "email", false},
+		"nine addresses":            {"email", "", func(i int) string { return fmt.Sprint("u", i%9, "@example.org") }, "", true},
+		"three addresses":           {"email", "", func(i int) string { return fmt.Sprint("u", i%3, "@example.org") }, "", false},
+		"four patients":             {"patient_id", "", func(i int) string { return fmt.Sprint("P", i%4) }, "", false},
+		"kinds of patients":         {"patient", "", func(i int) string { return fmt.Sprint("type", i%4) }, "patient", false},
 		"none is stated":            {"patient", "none", eightVisits("P%d"), "patient", false},
 	} {
 		t.Run(name, func(t *testing.T) {
