@@ -40,9 +40,13 @@ type answer struct {
 	err  error
 }
 
-// IsLocalNode reports whether the app is a Caucus node with a model on this machine.
-func (a *App) IsLocalNode() bool {
-	return a.server != nil && a.server.Detected().IsCaucus() && a.server.Card().Asks == ""
+// MayBeDemo reports whether the app is a Caucus node on this machine with an Iris model.
+func (a *App) MayBeDemo() bool {
+	if a.server == nil || !a.server.Detected().IsCaucus() {
+		return false
+	}
+	card := a.server.Card()
+	return card.Asks == "" && card.IsIris()
 }
 
 // Reads names the part of the replies that is the prediction, or returns "". The app must have voted.

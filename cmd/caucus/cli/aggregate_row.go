@@ -110,7 +110,7 @@ func printWarnings(p *aggregate.Poll) {
 			show(note.Notice("%s: %s", app.Name, warning))
 		}
 		needsProbe = needsProbe || wire.AsRefusal(app.Err) != nil || warnings != nil
-		if app.IsLocalNode() && p.GuessedOrder != aggregate.AsInCard { // prompts by name show whose table it is
+		if app.MayBeDemo() {
 			nodes = append(nodes, curl.Display(app.Source))
 		}
 	}

@@ -218,11 +218,13 @@ func withAdvice(cmd *cobra.Command, err error) error {
 // firstGuesses has the words that users try in place of each command.
 var firstGuesses = map[string][]string{
 	"members":   {"status", "list", "team"},
-	"consensus": {"explain"},
+	"consensus": {"explain", "vote"},
 	"evaluate":  {"score", "leaderboard", "test"},
 	"set":       {"config"},
 	"ps":        {"list"},
-	"invite":    {"ui"},
+	"invite":    {"ui", "web", "open"},
+	"monitor":   {"logs"},
+	"up":        {"demo"},
 	"remove":    {"kick"},
 	"train":     {"fit"},
 	"doctor":    {"status"},
@@ -232,6 +234,8 @@ var firstGuesses = map[string][]string{
 var guessedFlags = map[string]struct{ flag, about string }{
 	"explain": {"--why VALUES", "Explain a prediction"},
 	"ui":      {"--page", "Print your link to the web UI"},
+	"web":     {"--page", "Print your link to the web UI"},
+	"open":    {"--page", "Print your link to the web UI"},
 }
 
 // withCommand turns an unknown-command error into a hint for common mistakes, such as "caucus iris.csv" without "serve".

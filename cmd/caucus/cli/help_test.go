@@ -67,6 +67,7 @@ func TestHelpStartsWithTheEverydayCommands(t *testing.T) {
 func TestFirstGuessesSuggestOnlyTheirCommands(t *testing.T) {
 	for guess, want := range map[string]string{
 		"status": "members doctor", "list": "members ps", "team": "members", "score": "evaluate", "leaderboard": "evaluate",
+		"web": "invite", "logs": "monitor", "demo": "up", "vote": "consensus",
 		"config": "set", "fit": "train", "test": "evaluate", "kick": "remove", "ui": "invite", "UI": "invite", "explain": "consensus",
 	} {
 		t.Run(guess, func(t *testing.T) {

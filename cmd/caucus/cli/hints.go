@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -37,12 +38,22 @@ func hintsCommand() *cobra.Command {
 			showLine("Evaluate the models:", programName()+" evaluate"+describe.NodeFlag(c.URL))
 			showLine("Watch joins, votes and gossip:", programName()+" monitor"+describe.NodeFlag(c.URL))
 			showLine("See what leaves this machine:", programName()+" privacy"+describe.NodeFlag(c.URL))
-			showTeamHints(team, card.Name)
+			if isDemo(c.URL) {
+				showLine("Start a node of your own, which teammates can join:", resume.Command(" YOUR.csv"))
+			} else {
+				showTeamHints(team, card.Name)
+			}
 			return nil
 		},
 	}
 	cmd.Flags().StringVar(&a.node, "node", "", "`URL` of the node (default: the newest local node)")
 	return cmd
+}
+
+// isDemo reports whether "caucus up" runs the node at url.
+func isDemo(url string) bool {
+	running, _ := api.SavedRunning(thisHost.Machine) // after an error, the node counts as an ordinary one
+	return slices.ContainsFunc(running, func(r api.Running) bool { return r.IsDemo && r.URL == url })
 }
 
 // showTeamHints says how teammates and phones reach the node with the given name.
