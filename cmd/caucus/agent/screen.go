@@ -40,6 +40,7 @@ type screen struct {
 	pending    []api.Event // the events that wait to be printed
 	status     string      // the status line printed last; empty before the first
 	isIn       bool        // what that line has said
+	present    int         // how many members were online before the last change of settings
 	page       string      // the link to the web UI, as printed last
 
 	teamNotes map[string]time.Time // since when each note about the team has held; see lastingNotes
@@ -74,6 +75,9 @@ func (s *screen) begin() {
 	}
 }
 
+// reconnectTimeout is how long teammates may take to return after a change of settings, before the screen misses them.
+const reconnectTimeout = 5 * time.Second
+
 // watch prints updates until ctx ends, the node fails or a change arrives. It waits for 0.5 s without a new status, so
 // that brief problems are not shown, and members that come together share a line.
 func (s *screen) watch(ctx context.Context, changes <-chan change) (*change, error) {
@@ -83,6 +87,7 @@ func (s *screen) watch(ctx context.Context, changes <-chan change) (*change, err
 	changed := s.Changed()
 	published := s.readEvents()
 	before := ""
+	backBy := time.Now().Add(reconnectTimeout)
 	for {
 		select {
 		case <-ctx.Done():
@@ -90,6 +95,7 @@ func (s *screen) watch(ctx context.Context, changes <-chan change) (*change, err
 		case err := <-s.Failed():
 			return nil, err
 		case c := <-changes:
+			s.present = s.Status().NumPresent()
 			return &c, nil
 		case <-s.alone:
 		case <-s.recheck:
@@ -103,7 +109,8 @@ func (s *screen) watch(ctx context.Context, changes <-chan change) (*change, err
 		case <-refresh:
 			refresh = nil
 			in, line := s.Status().Line()
-			if line == before || in && before == "" {
+			isReconnecting := time.Now().Before(backBy) && s.Status().NumPresent() < s.present
+			if !isReconnecting && (line == before || in && before == "") {
 				s.show(ctx)
 			} else {
 				refresh = time.After(500 * time.Millisecond)

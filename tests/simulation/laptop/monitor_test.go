@@ -274,6 +274,7 @@ func TestChangedSettingsDoNotLookLikeACrash(t *testing.T) {
 			t.Delay(ana.Host, bo.Host, delay)
 			events := watch(t, cy)
 			before, _ := events()
+			started := len(ana.Terminal())
 			for _, l := range []*laptop.Laptop{bo, ana} { // ana relays between the others
 				for _, change := range []api.Settings{{MembersOnly: new(true)}, {Model: new("tree")}} {
 					must.Value(laptop.Call[api.Setup](l, "PATCH /settings", change))
@@ -281,8 +282,8 @@ func TestChangedSettingsDoNotLookLikeACrash(t *testing.T) {
 				}
 			}
 			after, _ := events()
-			seen := after[len(before):] + cy.Terminal()
-			if regexp.MustCompile(`shut down|reconnected|stopped responding|Offline|paste this`).MatchString(seen) {
+			seen := after[len(before):] + ana.Terminal()[started:] + bo.Terminal() + cy.Terminal()
+			if regexp.MustCompile(`Waiting|shut down|reconnected|stopped responding|Offline|paste this`).MatchString(seen) {
 				t.Error(seen)
 			}
 			expectText(t, cy.Terminal(), "bo changed its model", "ana changed its model")
