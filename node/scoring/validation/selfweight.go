@@ -217,6 +217,7 @@ func (r *Result) fitSelfWeight(set weight.ValidationSet, f weight.Formula, onMea
 	}
 	if onMeans {
 		selfWeight, fading.ShiftShare = set.RaiseForCentroids(selfWeight, r.hasSmallTable())
+		fading.MaxShift = r.View.Self.Number.Most // centroids hide the rare rows on which the team is far off
 	}
 	fading.OutlierDensity = r.validationSet(vote.JoinEnsemble, r.table, 0, r.equalFactors()).OutlierDensity()
 	return selfWeight, fading

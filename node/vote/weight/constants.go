@@ -65,8 +65,8 @@ const (
 	// 81.8. With 0.2 instead of 0.03, one owner's error rises to 1.69.
 	minOwnDensity = 0.03
 
-	// In regression, the loss starts lower if more than outlierShare of this node's own training rows would suffer it. One
-	// owner's error then falls from 3.0 to 1.1: the team was far off on two of its unusual rows.
+	// In regression, the loss starts lower if more than outlierShare of this node's own training rows would suffer it,
+	// since the team can be far off on an owner's unusual rows.
 	outlierShare = 0.01
 
 	// This node's vote loses its extra weight as a feature leaves its training range towards a teammate's. For a range of 0

@@ -58,6 +58,7 @@ func (f Formula) Personalize(ballots []vote.Ballot, team vote.Result) vote.Resul
 	selfWeight, side := ownRowScore*f.SelfWeight, selfShares(ballots, own, f.HasStandIn)
 	var r vote.Result
 	if f.Labels == 0 {
+		selfWeight = max(selfWeight, ownRowScore*f.minSelfWeight(ballots[own], team))
 		weights, _ := vote.Weights(ballots)
 		trimmed := side
 		if f.HasStandIn { // nobody has measured the models that share the self weight
@@ -73,6 +74,16 @@ func (f Formula) Personalize(ballots []vote.Ballot, team vote.Result) vote.Resul
 	}
 	r.SelfWeight = selfWeight
 	return r
+}
+
+// minSelfWeight returns the least self weight that keeps the prediction within MaxShift of this node's vote; usually 0.
+func (f Formula) minSelfWeight(own vote.Ballot, team vote.Result) float64 {
+	limit := f.MaxShift + own.ExtraMargin
+	apart := math.Abs(team.Number - own.Number)
+	if f.MaxShift == 0 || apart <= limit {
+		return 0
+	}
+	return 1 - limit/apart
 }
 
 // selfShares divides the self weight among this node and the teammates trained on the same table (equal PoolID), in

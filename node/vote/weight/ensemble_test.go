@@ -50,6 +50,25 @@ func TestEnsembleProbabilities(t *testing.T) {
 	}
 }
 
+func TestTeammatesMoveANumberOnlyByMaxShift(t *testing.T) {
+	for name, c := range map[string]struct{ maxShift, ownRowScore, extraMargin, team, want float64 }{
+		"a usual difference":       {10, 1, 0, 108, 108},
+		"a large one":              {10, 1, 0, 500, 110},
+		"a large one downwards":    {10, 1, 0, -500, 90},
+		"outside the own rows":     {10, 1, 90, 500, 200},
+		"the row of somebody else": {10, 0, 0, 500, 500},
+		"no limit":                 {0, 1, 0, 500, 500},
+	} {
+		t.Run(name, func(t *testing.T) {
+			own := vote.Ballot{Number: 100, Margin: 10, ExtraMargin: c.extraMargin, OwnRowScore: c.ownRowScore, Weight: 1}
+			f := weight.Formula{Fading: weight.Fading{MaxShift: c.maxShift}}
+			if got := answer(f, ballots{own, {Number: c.team, Weight: 9}}).Number; math.Abs(got-c.want) > 1e-9 {
+				t.Errorf("got %v, want %v", got, c.want)
+			}
+		})
+	}
+}
+
 // randomTeam returns ballots of which the first is the own one, for labels or for a number.
 func randomTeam(random *rand.Rand) (weight.Formula, ballots) {
 	f := weight.Formula{Labels: []int{0, 2, 5}[random.IntN(3)], Power: 1 + random.Float64(), SelfWeight: random.Float64()}

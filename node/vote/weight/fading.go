@@ -12,6 +12,7 @@ import (
 type Fading struct {
 	OutlierDensity float64 `json:"outlier_density,omitempty"` // replaces minOwnDensity unless 0: see ValidationSet.OutlierDensity
 	ShiftShare     float64 `json:"shift_share,omitempty"`     // the share of the self weight that ValidationSet.RaiseForCentroids added
+	MaxShift       float64 `json:"max_shift,omitempty"`       // how far teammates may move this node's number; 0 means no limit
 }
 
 // OwnRowScore returns how much a row resembles this node's training rows, from 0 to 1. It scales the whole self weight.
