@@ -3,7 +3,6 @@ package agent
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"log/slog"
 	"regexp"
@@ -89,7 +88,10 @@ func (h *Host) logNote(n note.Note) {
 
 // serviceAdvice stands in for the command that restarts a node, since that would start a second one beside the service.
 func serviceAdvice(setting, value string) string {
-	return fmt.Sprintf("--%s=%s, in the command line or config file of its service", setting, value)
+	if setting == "" {
+		return "a restart of its service"
+	}
+	return strings.TrimSpace(settings.Key(setting).Flag(value)) + ", in the command line or config file of its service"
 }
 
 // logProcess logs what no watcher of a node needs, such as the start or end of the process. It does nothing without

@@ -253,7 +253,7 @@ func TestDoctorAdvisesNoSecondNodeBesideAService(t *testing.T) {
 		ana := laptop.New(t, "ana")
 		startLogging(t, ana)
 		advice := fmt.Sprint(must.Value(ana.API().Doctor(t.Context())))
-		if !strings.Contains(advice, "--tunnel=srv.us") || strings.Contains(advice, "serve --node") {
+		if !strings.Contains(advice, "--tunnel srv.us, in the command line") || strings.Contains(advice, "serve --node") {
 			t.Error(advice)
 		}
 	})
