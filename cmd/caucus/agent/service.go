@@ -88,9 +88,6 @@ func (h *Host) logNote(n note.Note) {
 
 // serviceAdvice stands in for the command that restarts a node, since that would start a second one beside the service.
 func serviceAdvice(setting, value string) string {
-	if setting == "" {
-		return "a restart of its service"
-	}
 	return strings.TrimSpace(settings.Key(setting).Flag(value)) + ", in the command line or config file of its service"
 }
 
